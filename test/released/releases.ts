@@ -1,59 +1,67 @@
 /** The releases whose tests run against the current build, oldest first. */
 
+/** The only reasons to leave a test out. Each lists parts of the names of tests. */
+interface LeftOut {
+  readonly assertsWrongResult?: readonly string[];
+  /** Another release promised the opposite, and the safer promise stands. */
+  readonly conflictsWithRelease?: readonly string[];
+  readonly measuresMachine?: readonly string[];
+}
+
 export interface TestedRelease {
   readonly version: string;
   readonly commit: string;
-  /** Parts of the names of tests that are left out. There are only these two reasons for that. */
-  readonly assertsWrongResult: readonly string[];
-  readonly measuresMachine: readonly string[];
+  readonly leftOut: LeftOut;
 }
 
 export const releases: readonly TestedRelease[] = [
   {
     version: '0.4.0',
     commit: '28549116',
-    assertsWrongResult: [
-      // These expect a refusal of what works now: a change of `copies`, and a snapshot in the simulator.
-      "about 'copies' is an error",
-      'gets an error that names an option which a simulated node does not support',
-    ],
-    measuresMachine: [],
+    leftOut: {
+      conflictsWithRelease: [
+        // These expect a refusal of what works since 0.5.0: a change of `copies`, and a snapshot in the simulator.
+        "about 'copies' is an error",
+        'gets an error that names an option which a simulated node does not support',
+      ],
+    },
   },
   {
     version: '0.5.0',
     commit: '8377dd1a',
-    assertsWrongResult: [
-      // It expects SERVING from a gRPC server whose `health` function fails.
-      'answers with the status in the registry, and does not call health',
+    leftOut: {
       // A hash covers every packet of a run, so it also asserts each wrong result that is corrected later.
-      'has the hash that was recorded',
-    ],
-    measuresMachine: [
-      'keeps probes under 50 ms and memory bounded',
-      'has failed for all before anybody could have suspected it',
-      'three overloaded servers answer as many requests by name as by a fixed list',
-      'converges after 300 registrations and deregistrations a second',
-    ],
+      assertsWrongResult: ['has the hash that was recorded'],
+      // It expects SERVING from a gRPC server whose `health` function fails. 0.6.0 answers NOT_SERVING.
+      conflictsWithRelease: ['answers with the status in the registry, and does not call health'],
+      measuresMachine: [
+        'keeps probes under 50 ms and memory bounded',
+        'has failed for all before anybody could have suspected it',
+        'three overloaded servers answer as many requests by name as by a fixed list',
+        'converges after 300 registrations and deregistrations a second',
+      ],
+    },
   },
   {
     version: '0.6.0',
     commit: 'a5246d59',
-    assertsWrongResult: [
-      // These expect `emit` to return a `time` while the seeds have not answered. The other nodes then saw another time.
-      'arrives once after',
-      'is not sent again after a later cut',
-      'arrives if the node stops at once',
-    ],
-    measuresMachine: [
-      // These assume that a new process handles signals by the time a peer lists it. Their current copies wait for that.
-      'shows who is here, who dies, and who leaves',
-      'shows the members as they are when it is rendered',
-    ],
+    leftOut: {
+      conflictsWithRelease: [
+        // These expect `emit` to return a `time` before the seeds have answered. 0.7.0 waits, so that all nodes see one.
+        'arrives once after',
+        'is not sent again after a later cut',
+        'arrives if the node stops at once',
+      ],
+      measuresMachine: [
+        // These assume that a new process handles signals by the time a peer lists it. Their current copies wait for that.
+        'shows who is here, who dies, and who leaves',
+        'shows the members as they are when it is rendered',
+      ],
+    },
   },
   {
     version: '0.7.0',
     commit: 'ce9a938e',
-    assertsWrongResult: [],
-    measuresMachine: [],
+    leftOut: {},
   },
 ];

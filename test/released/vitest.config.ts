@@ -60,10 +60,7 @@ function project(release: TestedRelease, kind: Kind) {
         FOLKMOOT_TEST_PROJECT: kind === 'sim' ? '2' : '3',
         // These releases' tests inject faults into the gossip thread through a preload.
         PRELOADS_IN_FOLKMOOT_THREAD: 'true',
-        FOLKMOOT_TEST_LEFT_OUT: JSON.stringify([
-          ...release.assertsWrongResult,
-          ...release.measuresMachine,
-        ]),
+        FOLKMOOT_TEST_LEFT_OUT: JSON.stringify(Object.values(release.leftOut).flat()),
       },
       isolate: false,
       ...settings[kind],
