@@ -34,12 +34,13 @@ export interface Coalescer<T> {
 export const bufferedEventsMax = 4_096;
 
 /**
- * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member. It then
- * emits one event per kind, and each event lists all affected members. `at` and `cause` come from the latest of the
- * combined events. For an update, `previous` has the tags from before the burst.
+ * An RxJS operator for `member$` that combines a burst of events into its net effect on each member. It emits one event
+ * per kind, and each event lists all affected members. `at` and `cause` come from the latest of the combined events.
+ * For an update, `previous` has the tags from before the burst.
  *
- * The operator skips a member's event if the last emitted event for that member had the same kind. This rule does not
- * apply to `member-update`. The operator reports each update only once, whereas Serf repeats it in later bursts.
+ * A join followed by an update is a join. A return with other tags is an update. A return at another address is a
+ * departure and then a join. A member that departs and returns unchanged causes no event, unless the subscriber has
+ * not heard of it yet.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},

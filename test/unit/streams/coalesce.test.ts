@@ -1,5 +1,6 @@
 import { Subject, VirtualAction, VirtualTimeScheduler, throwError } from 'rxjs';
 import { describe, expect, it } from 'vitest';
+import type { Member } from '../../../src/model/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import {
   coalesceEvents,
@@ -165,6 +166,90 @@ describe('member events that are coalesced', () => {
     story.at(0, join('n0'), join(`n${emittedMembersMax - 1}`)).run();
     // Of the first it was forgotten that it was told before, when there was one too many.
     expect(story.events.map(({ members }) => members.map(({ name }) => name))).toEqual([['n0']]);
+  });
+});
+
+const reap = (name: string) => memberEvent('member-reap', name);
+const changed = (event: MemberEvent, change: Partial<Member>): MemberEvent => ({
+  ...event,
+  members: event.members.map((member) => ({ ...member, ...change })),
+});
+const retagged = (name: string) => memberEvent('member-join', name, '2');
+const moved = (name: string) => changed(join(name), { ip: '10.9.9.9' });
+const forcedLeave = (name: string) => changed(leave(name), { goneSince: 0 });
+
+describe('the net effect of a burst on a member', () => {
+  const [joined, failed] = [[join('a')], [fail('a')]];
+
+  it.each<[string, MemberEvent[], MemberEvent[], string[]]>([
+    ['a join and an update', [], [join('a'), update('a', '2', '')], ['join 2']],
+    ['a return and an update', failed, [join('a'), update('a', '2', '')], ['join 2']],
+    ['a return with other tags', joined, [fail('a'), retagged('a')], ['update 2']],
+    ['the same, for a late subscriber', [], [leave('a'), retagged('a')], ['update 2']],
+    ['a flap and an update', joined, [fail('a'), join('a'), update('a', '2', '')], ['update 2']],
+    [
+      'an update and a flap',
+      joined,
+      [update('a', '2', ''), fail('a'), retagged('a')],
+      ['update 2'],
+    ],
+    [
+      'an update that is taken back',
+      joined,
+      [update('a', '2', ''), update('a', '', '2')],
+      ['update'],
+    ],
+    ['a return at another address', joined, [fail('a'), moved('a')], ['failed', 'join']],
+    [
+      'a return at another port',
+      joined,
+      [leave('a'), changed(join('a'), { port: 1 })],
+      ['leave', 'join'],
+    ],
+    [
+      'a move there and back',
+      joined,
+      [fail('a'), moved('a'), changed(fail('a'), { ip: '10.9.9.9' }), join('a')],
+      [],
+    ],
+    ['a flap', joined, [fail('a'), join('a')], []],
+    ['a flap after an update', [update('a', '', '1')], [fail('a'), join('a')], []],
+    ['a flap, for a late subscriber', [], [fail('a'), join('a')], ['join']],
+    ['a short return', failed, [join('a'), fail('a')], []],
+    ['a forced leave and a return', failed, [leave('a'), retagged('a')], ['join 2']],
+    ['the same, for a late subscriber', [], [forcedLeave('a'), retagged('a')], ['join 2']],
+    ['a leave and a prune', joined, [leave('a'), reap('a')], ['leave', 'reap']],
+    ['a prune of a failed member', failed, [leave('a'), reap('a')], ['reap']],
+    ['a prune and a return', joined, [leave('a'), reap('a'), retagged('a')], ['update 2']],
+  ])('is right for %s', (_, before, burst, expected) => {
+    const story = memberStory();
+    story.at(0, ...before).run();
+    story.events.length = 0;
+    story.at(0, ...burst).run();
+    const told = story.events.map(({ kind, members }) =>
+      `${kind.replace('member-', '')} ${members[0]?.tags.get('version')}`.trim(),
+    );
+    expect(told).toEqual(expected);
+  });
+
+  it('has the old address in the departure, and the old tags in the update', () => {
+    const story = memberStory().at(0, join('a'), join('b'));
+    story.at(1_000, fail('a'), moved('a'), fail('b'), retagged('b')).run();
+    expect(story.events.slice(1)).toMatchObject([
+      { kind: 'member-failed', members: [{ name: 'a', ip: someone.ip }] },
+      { kind: 'member-join', members: [{ name: 'a', ip: '10.9.9.9' }] },
+      { kind: 'member-update', members: [{ tags: tagsOf('2') }], previous: [tagsOf('')] },
+    ]);
+  });
+
+  it('puts a departure first, although other members joined or were reaped earlier', () => {
+    const story = memberStory().at(0, join('c'), reap('d'), fail('a'), moved('a'));
+    expect(story.at(1, leave('b'), reap('b')).run()).toEqual([
+      '101 member-failed a',
+      '101 member-leave b',
+      '101 member-join c a',
+      '101 member-reap d b',
+    ]);
   });
 });
 
