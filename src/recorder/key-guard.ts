@@ -8,6 +8,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 
 import type { Codec } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
+import { BoundedMap } from '../model/bounded-map.ts';
 import type { PacketMessage, StreamMessage } from '../model/message.ts';
 import { isKeyQuery, serfTypes } from '../wire/message-types.ts';
 
@@ -30,7 +31,7 @@ export class KeyGuard {
    * The byte strings to hide, indexed by their base64 encoding. Each encryption key is stored twice, because the key
    * can appear as raw bytes or as base64 text.
    */
-  readonly #secrets = new Map<string, Secret>();
+  readonly #secrets = new BoundedMap<string, Secret>(2 * guardedKeysMax);
 
   constructor(codec: Codec) {
     this.#codec = codec;
@@ -147,12 +148,6 @@ export class KeyGuard {
   #remember(bytes: Buffer, substitute: Buffer): void {
     const id = bytes.toString('base64');
     if (this.#secrets.has(id)) return;
-    if (this.#secrets.size >= 2 * guardedKeysMax) {
-      for (const oldest of this.#secrets.keys()) {
-        this.#secrets.delete(oldest);
-        break;
-      }
-    }
     this.#secrets.set(id, { bytes, substitute });
   }
 }

@@ -6,6 +6,7 @@
 import type { RE2JS } from 're2js';
 
 import type { FilterBudget } from '../core/codec.ts';
+import { BoundedMap } from '../model/bounded-map.ts';
 import type { Tags } from '../model/member.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
 import { compilingSteps } from './compiling-steps.ts';
@@ -64,7 +65,7 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
 
 /** Tests nodes against query filters. Caches the last {@link limits.filterCacheMax} compiled regular expressions. */
 export class FilterMatcher {
-  readonly #compiled = new Map<string, RE2JS | null>();
+  readonly #compiled = new BoundedMap<string, RE2JS | null>(limits.filterCacheMax);
 
   get size(): number {
     return this.#compiled.size;
@@ -116,10 +117,6 @@ export class FilterMatcher {
     const known = this.#compiled.get(expression);
     if (known !== undefined) return known;
     const compiled = tryCompile(expression);
-    const oldest = this.#compiled.keys().next();
-    if (this.#compiled.size >= limits.filterCacheMax && oldest.done !== true) {
-      this.#compiled.delete(oldest.value);
-    }
     this.#compiled.set(expression, compiled);
     return compiled;
   }

@@ -1,9 +1,9 @@
 /** What one client knows about each instance. All of it is in one record, which ends with the instance's process. */
 
+import { BoundedMap } from '../../model/bounded-map.ts';
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { addressOf } from '../routing/address-of.ts';
-import { BoundedMap } from '../collections/bounded-map.ts';
 import { Load } from './load.ts';
 import type { OutlierStats } from '../outliers/outlier-stats.ts';
 

@@ -6,8 +6,8 @@
  * Time is counted in timer ticks, so that a blocked local event loop counts as only one tick of silence.
  */
 
+import { BoundedMap } from '../../model/bounded-map.ts';
 import type { Reachability } from '../../registry/api.ts';
-import { BoundedMap } from '../collections/bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 import type { MachineWatch } from './machine-watch.ts';
 

@@ -1,10 +1,10 @@
 /** Connects a socket to a service by name, for clients of any protocol on TCP. */
 
+import { BoundedMap } from '../../model/bounded-map.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { readOptions } from '../../model/option-table.ts';
 import { isServiceName } from '../../model/service.ts';
-import { BoundedMap } from '../collections/bounded-map.ts';
 import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../routing/router.ts';

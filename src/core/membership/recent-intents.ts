@@ -1,6 +1,7 @@
 /** Stores join and leave intents about unknown members, because an intent can arrive before the alive message. */
 
 import { isLatestIntent } from '../../machines/order.ts';
+import { BoundedMap } from '../../model/bounded-map.ts';
 import type { LamportTime } from '../../model/lamport.ts';
 
 /** Maximum number of stored intents, one per unknown member. Above this limit, the oldest intent is dropped. */
@@ -13,7 +14,7 @@ export interface RecentIntent {
 }
 
 export class RecentIntents {
-  readonly #byName = new Map<string, RecentIntent>();
+  readonly #byName = new BoundedMap<string, RecentIntent>(recentIntentsMax);
 
   get isFull(): boolean {
     return this.#byName.size >= recentIntentsMax;
@@ -27,13 +28,7 @@ export class RecentIntents {
   upsert(name: string, intent: RecentIntent): boolean {
     const known = this.#byName.get(name);
     if (!isLatestIntent(intent, known)) return false;
-    // The entry is deleted and inserted again, so that the map stays in order of arrival.
-    this.#byName.delete(name);
     this.#byName.set(name, intent);
-    if (this.#byName.size > recentIntentsMax) {
-      const oldest = this.#byName.keys().next();
-      if (oldest.done !== true) this.#byName.delete(oldest.value);
-    }
     return true;
   }
 

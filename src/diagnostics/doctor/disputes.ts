@@ -2,6 +2,7 @@
 
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
+import { BoundedMap } from '../../model/bounded-map.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
@@ -13,16 +14,11 @@ const freshMs = 5 * 60_000;
 
 export class Disputes {
   /** The latest conflict for each name, oldest first. */
-  readonly #byName = new Map<string, NameConflict>();
+  readonly #byName = new BoundedMap<string, NameConflict>(conflictsMax);
 
   /** Records conflicts until the node ends. */
   constructor(node: Pick<FolkmootNode, 'conflict$'>) {
-    node.conflict$.subscribe((conflict) => {
-      this.#byName.delete(conflict.name);
-      this.#byName.set(conflict.name, conflict);
-      const [oldest] = this.#byName.keys();
-      if (this.#byName.size > conflictsMax && oldest !== undefined) this.#byName.delete(oldest);
-    });
+    node.conflict$.subscribe((conflict) => this.#byName.set(conflict.name, conflict));
   }
 
   /** Returns the findings about name conflicts. `now` is in milliseconds since the Unix epoch. */

@@ -1,5 +1,6 @@
 /** Counts and logs the instances that this process's clients avoid, so that an operator can see which and why. */
 
+import { BoundedMap } from '../../model/bounded-map.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { RegistryParts } from '../registry-parts.ts';
 
@@ -34,7 +35,7 @@ type AvoidanceParts = Pick<RegistryParts, 'clock' | 'host' | 'view'>;
 
 export class Avoidances {
   readonly #parts: AvoidanceParts;
-  readonly #counts = new Map<string, AvoidanceCount>();
+  readonly #counts = new BoundedMap<string, AvoidanceCount>(avoidanceCountersMax);
   #linesSince = -Infinity;
   #lines = 0;
 
@@ -56,10 +57,7 @@ export class Avoidances {
     const key = JSON.stringify([service, node, id, reason]);
     const counted = this.#counts.get(key) ?? { instance, reason, count: 0, loggedAt: -Infinity };
     counted.count += 1;
-    this.#counts.set(key, counted);
-    if (this.#counts.size > avoidanceCountersMax) {
-      this.#counts.delete(this.#counts.keys().next().value as string);
-    }
+    if (!this.#counts.has(key)) this.#counts.set(key, counted);
     const now = this.#parts.clock.now();
     if (now - this.#linesSince >= avoidanceLogMs) [this.#linesSince, this.#lines] = [now, 0];
     if (now - counted.loggedAt < avoidanceLogMs || this.#lines >= avoidanceLinesMax) return;

@@ -3,6 +3,7 @@
 import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { BoundedMap } from '../../../model/bounded-map.ts';
 import type { Uint64 } from '../../../model/message.ts';
 import type { AgentEvent } from '../backend.ts';
 import { matchesEvent } from '../event-filter.ts';
@@ -51,7 +52,7 @@ export class ClientStreams {
   readonly #options: StreamsOptions;
   readonly #streams = new Map<string, Subscription>();
   readonly #queries = new Set<AbortController>();
-  readonly #pending = new Map<number, QueryEvent>();
+  readonly #pending = new BoundedMap<number, QueryEvent>(rpcLimits.pendingQueriesMax);
   #monitor: { readonly key: string; readonly subscription: Subscription } | undefined;
   #lastEvent = 0;
 
@@ -197,10 +198,6 @@ export class ClientStreams {
   #remember(query: QueryEvent): number {
     this.#forgetExpired();
     const id = ++this.#lastEvent;
-    if (this.#pending.size >= rpcLimits.pendingQueriesMax) {
-      const [oldest] = this.#pending.keys();
-      if (oldest !== undefined) this.#pending.delete(oldest);
-    }
     this.#pending.set(id, query);
     return id;
   }
