@@ -1,6 +1,7 @@
 /** Asks the main thread to run checks that are user functions, because a function cannot be sent to another thread. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
+import { untilAborted } from '../system/until-aborted.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 
 /**
@@ -24,7 +25,7 @@ export class MainRuns {
     const earlier = this.#last.get(key);
     if (earlier !== undefined) {
       // The previous run timed out, but the main thread has not answered yet. Wait for that answer before asking again.
-      await untilAborted(earlier, signal);
+      await untilAborted(earlier, signal).catch(() => noAnswer);
       if (signal.aborted) return noAnswer;
     }
     const answer = this.#ask(what);
@@ -32,7 +33,7 @@ export class MainRuns {
     void answer.then(() => {
       if (this.#last.get(key) === answer) this.#last.delete(key);
     });
-    return untilAborted(answer, signal);
+    return untilAborted(answer, signal).catch(() => noAnswer);
   }
 
   answered({ run, status, output }: CheckRunResult): void {
@@ -51,16 +52,3 @@ export class MainRuns {
 }
 
 const noAnswer: CheckOutcome = { status: 'critical', output: 'no answer from the main thread' };
-
-function untilAborted(answer: Promise<CheckOutcome>, signal: AbortSignal): Promise<CheckOutcome> {
-  if (signal.aborted) return Promise.resolve(noAnswer);
-  return new Promise((resolve) => {
-    const give = (outcome: CheckOutcome): void => {
-      signal.removeEventListener('abort', abort);
-      resolve(outcome);
-    };
-    const abort = (): void => give(noAnswer);
-    signal.addEventListener('abort', abort, { once: true });
-    void answer.then(give); // `answer` never rejects.
-  });
-}

@@ -1,7 +1,7 @@
-/** Lets an `AbortSignal` abort the wait for a promise. */
+/** Checks and follows the `signal` option of the calls that wait. */
 
-import { Deferred } from '../model/deferred.ts';
 import { optionError } from '../model/option-error.ts';
+import { untilAborted } from '../system/until-aborted.ts';
 
 /** The options of calls that wait for something. */
 export interface WaitOptions {
@@ -17,51 +17,23 @@ export interface WaitOptions {
  */
 export function admitSignal(signal: AbortSignal | null | undefined): void {
   if (signal === undefined || signal === null) return;
-  if (typeof signal.throwIfAborted !== 'function') {
-    throw optionError('signal', signal, 'Give the signal of an AbortController.');
-  }
+  if (!isSignal(signal)) throw notASignal(signal);
   signal.throwIfAborted();
 }
 
 /** Waits for `promise`, but rejects as soon as `signal` is aborted. The underlying operation is not cancelled. */
 export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
-  return signal ? untilAborted(promise, signal) : promise;
+  if (!signal) return promise;
+  if (isSignal(signal)) return untilAborted(promise, signal);
+  // Nobody waits for `promise` any longer, so its rejection would be unhandled.
+  promise.catch(() => undefined);
+  return Promise.reject(notASignal(signal));
 }
 
-async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  // This comes first, so that a rejection of `promise` is handled even if `admitSignal` throws.
-  const waiters = waitersOf(promise);
-  admitSignal(signal);
-  const waiter = new Deferred<T>();
-  const onAbort = (): void => waiter.reject(signal.reason);
-  waiters.add(waiter);
-  signal.addEventListener('abort', onAbort, { once: true });
-  try {
-    return await waiter.promise;
-  } finally {
-    waiters.delete(waiter);
-    signal.removeEventListener('abort', onAbort);
-  }
+function isSignal(signal: AbortSignal): boolean {
+  return typeof signal.throwIfAborted === 'function';
 }
 
-/**
- * The waiters of each pending promise. A promise cannot drop a callback, so with `Promise.race` it would retain every
- * aborted wait. Here it gets one callback for all of them.
- */
-const pending = new WeakMap<Promise<unknown>, unknown>();
-
-function waitersOf<T>(promise: Promise<T>): Set<Deferred<T>> {
-  const known = pending.get(promise) as Set<Deferred<T>> | undefined;
-  if (known !== undefined) return known;
-  const waiters = new Set<Deferred<T>>();
-  pending.set(promise, waiters);
-  const settle = (each: (waiter: Deferred<T>) => void): void => {
-    pending.delete(promise);
-    for (const waiter of waiters) each(waiter);
-  };
-  promise.then(
-    (value) => settle(({ resolve }) => resolve(value)),
-    (error: unknown) => settle(({ reject }) => reject(error)),
-  );
-  return waiters;
+function notASignal(value: unknown): Error {
+  return optionError('signal', value, 'Give the signal of an AbortController.');
 }

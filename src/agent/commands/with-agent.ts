@@ -6,6 +6,7 @@ import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';
+import { untilAborted } from '../../system/until-aborted.ts';
 import type { CommandContext } from './command-context.ts';
 import { fail } from './subcommand.ts';
 
@@ -32,7 +33,10 @@ export async function withAgent(
   }
   try {
     const working = work(client).catch((error) => fail(context, `${failure}: ${reasonOf(error)}`));
-    return await (handlesInterrupt ? working : Promise.race([working, untilAborted(context)]));
+    return await (handlesInterrupt ? working : untilAborted(working, context.signal));
+  } catch (error) {
+    if (!handlesInterrupt && context.signal.aborted) return interrupted;
+    throw error;
   } finally {
     await client.close();
   }
@@ -56,13 +60,6 @@ export function untilOver<T>(
     };
     if (signal.aborted) stop();
     signal.addEventListener('abort', stop, { once: true });
-  });
-}
-
-function untilAborted({ signal }: CommandContext): Promise<number> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve(interrupted);
-    signal.addEventListener('abort', () => resolve(interrupted), { once: true });
   });
 }
 

@@ -1,0 +1,42 @@
+/** Lets an `AbortSignal` abort the wait for a promise. */
+
+import { Deferred } from '../model/deferred.ts';
+
+/** Waits for `promise`, but rejects with the signal's reason as soon as `signal` is aborted. */
+export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  // This comes first, so that a rejection of `promise` is handled even if the signal is already aborted.
+  const waiters = waitersOf(promise);
+  signal.throwIfAborted();
+  const waiter = new Deferred<T>();
+  const onAbort = (): void => waiter.reject(signal.reason);
+  waiters.add(waiter);
+  signal.addEventListener('abort', onAbort, { once: true });
+  try {
+    return await waiter.promise;
+  } finally {
+    waiters.delete(waiter);
+    signal.removeEventListener('abort', onAbort);
+  }
+}
+
+/**
+ * The waiters of each pending promise. A promise cannot drop a callback, so with `Promise.race` it would retain every
+ * aborted wait. Here it gets one callback for all of them.
+ */
+const pending = new WeakMap<Promise<unknown>, unknown>();
+
+function waitersOf<T>(promise: Promise<T>): Set<Deferred<T>> {
+  const known = pending.get(promise) as Set<Deferred<T>> | undefined;
+  if (known !== undefined) return known;
+  const waiters = new Set<Deferred<T>>();
+  pending.set(promise, waiters);
+  const settle = (each: (waiter: Deferred<T>) => void): void => {
+    pending.delete(promise);
+    for (const waiter of waiters) each(waiter);
+  };
+  promise.then(
+    (value) => settle(({ resolve }) => resolve(value)),
+    (error: unknown) => settle(({ reject }) => reject(error)),
+  );
+  return waiters;
+}
