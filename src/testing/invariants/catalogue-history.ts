@@ -35,10 +35,6 @@ export class CatalogueHistory {
   at({ owner, epoch, version }: OwnerHead): OwnerState | undefined {
     return this.#owners.get(owner)?.get(epoch)?.get(version);
   }
-
-  hasEpoch(owner: string, epoch: number): boolean {
-    return this.#owners.get(owner)?.has(epoch) ?? false;
-  }
 }
 
 /** Reads all services of the member `owner` from a catalogue. The result is empty if that member is unknown. */
