@@ -26,14 +26,6 @@ export interface SnapshotReplayOptions extends FoldOptions {
   readonly text: TextCodec;
 }
 
-/** Replays a file whose whole contents are already in memory. */
-export function replaySnapshot(bytes: Uint8Array, options: SnapshotReplayOptions): SnapshotState {
-  const replay = new SnapshotReplay(options);
-  replay.push(bytes);
-  replay.end();
-  return replay.state;
-}
-
 /** Parses a snapshot file. Call `push` for each chunk, then `end`, then read the state. Never throws on bad data. */
 export class SnapshotReplay {
   readonly #options: SnapshotReplayOptions;

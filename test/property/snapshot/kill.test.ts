@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/fact.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
 import { SnapshotWriter } from '../../../src/snapshot/snapshot-writer.ts';
-import { replaySnapshot } from '../../../src/snapshot/snapshot-replay.ts';
+import { replaySnapshot } from '../../support/replay-snapshot.ts';
 import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
 import type { DiskOperation } from '../../unit/snapshot/memory-disk.ts';
 import {

@@ -7,7 +7,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatLine } from '../../../src/snapshot/snapshot-line.ts';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
-import { SnapshotReplay, replaySnapshot } from '../../../src/snapshot/snapshot-replay.ts';
+import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
+import { replaySnapshot } from '../../support/replay-snapshot.ts';
 import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
 import {
   at,

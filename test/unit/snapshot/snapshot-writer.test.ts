@@ -5,8 +5,8 @@ import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { failedMax } from '../../../src/snapshot/snapshot-fold.ts';
-import { replaySnapshot } from '../../../src/snapshot/snapshot-replay.ts';
 import { SnapshotWriter, pendingUnitsMax } from '../../../src/snapshot/snapshot-writer.ts';
+import { replaySnapshot } from '../../support/replay-snapshot.ts';
 import {
   addresses,
   at,

@@ -9,8 +9,8 @@ import type { SnapshotClocks } from '../../../src/snapshot/snapshot-fold.ts';
 import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/snapshot-file.ts';
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
 import type { SnapshotState } from '../../../src/snapshot/snapshot-replay.ts';
-import { replaySnapshot } from '../../../src/snapshot/snapshot-replay.ts';
 import { decodeText, encodeText } from '../../../src/wire/text.ts';
+import { replaySnapshot } from '../../support/replay-snapshot.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 export const text = {
