@@ -285,7 +285,7 @@ const sections: Sections = {
       seen: 'In a larger cluster, the leave spreads only by gossip',
       bounds: {
         'core/membership/leaving.ts': [
-          '{farewellsMax} members that a leaving node notifies directly',
+          '{directLeaveMembersMax} members that a leaving node notifies directly',
         ],
       },
     },

@@ -7,7 +7,7 @@ type Stream = NodeJS.WriteStream & { readonly fd: number };
 
 export class StandardStream {
   readonly #stream: Stream;
-  #isAllThatCounts = true;
+  #areErrorsFatal = true;
   #isTerminalGone = false;
   readonly #onError = (error: Error): void => this.#fail(error);
   /** Whether the last write stopped in the middle of a line, because the disk was nearly full. */
@@ -25,14 +25,14 @@ export class StandardStream {
 
   /** Makes write errors non-fatal. A node must keep running when its disk is full or its terminal is closed. */
   mayLoseText(): void {
-    this.#isAllThatCounts = false;
+    this.#areErrorsFatal = false;
   }
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
     // A Node.js file stream stays broken after one failed write, even when the disk has space again.
     // So if the process must survive write errors, write directly to the file.
-    if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
+    if (this.#areErrorsFatal || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };
 
@@ -48,7 +48,7 @@ export class StandardStream {
   #fail({ code, message }: NodeJS.ErrnoException): void {
     // The reading process (such as `head`) has closed the pipe. Exit, as other programs do on SIGPIPE.
     if (code === 'EPIPE') process.exit(1);
-    if (this.#isAllThatCounts) {
+    if (this.#areErrorsFatal) {
       process.stderr.write(`The output cannot be written: ${message}\n`);
       process.exit(1);
     }

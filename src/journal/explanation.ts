@@ -10,7 +10,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 export const stepsMax = 64;
 
 /** Maximum number of name conflicts in an explanation. Also the maximum number of refutations by the local node. */
-export const asidesMax = 3;
+export const repeatedStepsMax = 3;
 
 /** One step in the explanation of a member's status. */
 export interface Step {
@@ -89,8 +89,8 @@ class Story {
   take(entry: JournalEntry): void {
     const { fact } = entry;
     const { narrated, isNew } = this.#narrator.narrate(entry);
-    if (comes(fact)) this.#beginWith(narrated);
-    else if (bears(fact) && !this.#steps.includes(narrated)) {
+    if (isJoin(fact)) this.#beginWith(narrated);
+    else if (explainsStatus(fact) && !this.#steps.includes(narrated)) {
       if (isNew) this.#forgetWhatIsSettled(fact);
       this.#steps.push(narrated);
     }
@@ -114,10 +114,10 @@ class Story {
   }
 
   #shorten(): void {
-    for (const kind of asideKinds) {
-      const asides = this.#steps.filter(({ entries }) => entries[0]?.fact.kind === kind);
-      const [oldest] = asides;
-      if (oldest === undefined || asides.length <= asidesMax) continue;
+    for (const kind of repeatedKinds) {
+      const repeats = this.#steps.filter(({ entries }) => entries[0]?.fact.kind === kind);
+      const [oldest] = repeats;
+      if (oldest === undefined || repeats.length <= repeatedStepsMax) continue;
       this.#steps = this.#steps.filter((step) => step !== oldest);
     }
     if (this.#steps.length > stepsMax) this.#steps.splice(1, 1);
@@ -141,10 +141,10 @@ const suspicionKinds: ReadonlySet<Fact['kind']> = new Set([
   'node-refuted',
 ] as const);
 const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member-stayed'] as const);
-const asideKinds = ['name-conflicted', 'node-refreshed'] as const;
+const repeatedKinds = ['name-conflicted', 'node-refreshed'] as const;
 
 /** Whether a fact helps to explain a member's status. */
-function bears(fact: Fact): boolean {
+function explainsStatus(fact: Fact): boolean {
   switch (fact.kind) {
     case 'node-suspected':
     case 'suspicion-confirmed':
@@ -172,7 +172,7 @@ function bears(fact: Fact): boolean {
 }
 
 /** Whether a fact is a join or a rejoin of the node. Such a fact starts a new explanation. */
-function comes(fact: Fact): boolean {
+function isJoin(fact: Fact): boolean {
   return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
 }
 

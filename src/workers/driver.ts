@@ -78,7 +78,7 @@ export type SessionDriver = Pick<
   | 'clocks'
   | 'coordinates'
   | 'stats'
-  | 'farewell'
+  | 'announceClose'
   | 'close'
   | 'ref'
   | 'unref'
@@ -236,9 +236,9 @@ export class Driver {
    * Tells peers that the thread is ending but the process is not. Otherwise peers would report the node as dead when
    * the sockets close.
    */
-  farewell(): void {
-    this.#tethers.farewell();
-    this.#dialler.farewell();
+  announceClose(): void {
+    this.#tethers.announceClose();
+    this.#dialler.announceClose();
   }
 
   /** Closes the sockets without a graceful leave. Idempotent. */
@@ -371,7 +371,7 @@ export class Driver {
     if (this.#engine === undefined) throw error; // The crash was reported already; let the error propagate.
     this.#engine = undefined;
     this.#alarm.stop();
-    this.farewell();
+    this.announceClose();
     this.#listener.crashed(error);
   }
 

@@ -171,9 +171,9 @@ export class EngineSession {
     else this.#consumer.receive(message);
   }
 
-  /** Tells peers that only this thread is ending, and not the process. See {@link Driver.farewell}. */
-  farewell(): void {
-    this.#driver.farewell();
+  /** Tells peers that only this thread is ending, and not the process. See {@link Driver.announceClose}. */
+  announceClose(): void {
+    this.#driver.announceClose();
   }
 
   /** Leaves the cluster without any help from the main thread. */

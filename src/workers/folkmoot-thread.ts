@@ -63,7 +63,7 @@ export async function startSession(
       else opened.receive(message);
     });
     // The end of this thread closes its sockets. Tell the peers, so that they do not assume that the process died.
-    process.once('exit', () => opened.farewell());
+    process.once('exit', () => opened.announceClose());
     await session.open();
     return { ok: true };
   } catch (error) {

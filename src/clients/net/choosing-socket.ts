@@ -14,7 +14,7 @@ import { RedialingSocket } from './redialing-socket.ts';
 export class ChoosingSocket extends RedialingSocket {
   readonly #route: Route;
   #dial: Dial | undefined;
-  #scout: Socket | undefined;
+  #probe: Socket | undefined;
   #link: Link | undefined;
   /** Whether `close` was emitted before the handle had closed. */
   #isCloseEmitted = false;
@@ -58,7 +58,7 @@ export class ChoosingSocket extends RedialingSocket {
 
   protected override destroyNow(...args: [error?: Error]): this {
     this.#dial?.close();
-    this.#scout?.destroy();
+    this.#probe?.destroy();
     this.#link?.close();
     this.#dial = undefined;
     return super.destroyNow(...args);
@@ -94,21 +94,21 @@ export class ChoosingSocket extends RedialingSocket {
 
   /**
    * A TLS socket keeps the handle that it was given, and a handle can make only one attempt. So if TLS is already on
-   * top, and a second attempt may be needed, a scout connection first finds an address that accepts.
+   * top, and a second attempt may be needed, a probe connection first finds an address that accepts.
    */
   #try(instance: ServiceInstance): void {
     const { address, port } = instance;
     const dial = this.#dial;
-    this.#scout?.destroy();
+    this.#probe?.destroy();
     if (!isUnderTls(this) || (isIP(address) !== 0 && dial?.hasAlternative !== true)) {
       return this.attemptAt(instance);
     }
-    const scout = connect({ host: address, port });
-    this.#scout = scout;
-    scout.on('error', (error) => dial?.failed(error));
-    scout.on('connect', () => {
-      this.attemptAt({ address: scout.remoteAddress ?? address, port });
-      scout.destroy();
+    const probe = connect({ host: address, port });
+    this.#probe = probe;
+    probe.on('error', (error) => dial?.failed(error));
+    probe.on('connect', () => {
+      this.attemptAt({ address: probe.remoteAddress ?? address, port });
+      probe.destroy();
     });
   }
 

@@ -15,22 +15,22 @@ import { pingFor } from '../detection/prober.ts';
 type Scope = SerfScope & PingScope;
 
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
-const farewellsMax = 64;
+const directLeaveMembersMax = 64;
 
 /** How long a leaving node waits for its message to reach every node, directly or in the first gossip round. */
-const farewellMs = 40;
+const directLeaveMs = 40;
 
 /** How many times `stop` resends the leave messages to each node. The repeats compensate for packet loss. */
-const farewellRepeats = 2;
+const directLeaveRepeats = 2;
 
 /** Maximum time that `stop` waits for acks. In a small cluster, the whole leave then takes at most 200 ms. */
 const quickAcksMs = 80;
 
 /**
  * The stages of leaving. In a quick leave from a small cluster, the node notifies every other node directly. The node
- * then uses the stage `farewell` instead of `dead`, and skips the wait in `propagate`.
+ * then uses the stage `dead-sent` instead of `dead`, and skips the wait in `propagate`.
  */
-type Stage = 'intent' | 'intent-acks' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
+type Stage = 'intent' | 'intent-acks' | 'intent-sent' | 'dead' | 'dead-sent' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
 
@@ -40,8 +40,8 @@ export class Leaving {
   #stage: Stage | undefined;
   #isComplete = true;
   #isQuick = false;
-  #farewell: readonly Uint8Array[] = [];
-  #repeatsLeft = farewellRepeats;
+  #leaveMessages: readonly Uint8Array[] = [];
+  #repeatsLeft = directLeaveRepeats;
 
   /** Starts to leave the cluster. A second call while the node is leaving waits for the same result. */
   start(ctx: Scope & Writes<'localState'>, command: number, isQuick: boolean): void {
@@ -95,7 +95,7 @@ export class Leaving {
         if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', ctx.options.gossipIntervalMs);
         return this.#broadcastDead(ctx);
       case 'intent-acks':
-        if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', farewellMs);
+        if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', directLeaveMs);
         return this.#broadcastDead(ctx);
       case 'intent-sent':
         return this.#broadcastDead(ctx);
@@ -103,10 +103,10 @@ export class Leaving {
         const isWaiting = ctx.hasPeers && !this.#isQuick;
         return this.#enter(ctx, 'propagate', isWaiting ? ctx.options.leavePropagateDelayMs : 0);
       }
-      case 'farewell':
-        sendToEach(ctx, () => this.#farewell);
+      case 'dead-sent':
+        sendToEach(ctx, () => this.#leaveMessages);
         this.#repeatsLeft -= 1;
-        if (this.#repeatsLeft > 0) return this.#enter(ctx, 'farewell', farewellMs);
+        if (this.#repeatsLeft > 0) return this.#enter(ctx, 'dead-sent', directLeaveMs);
         return this.#enter(ctx, 'propagate', 0);
       case 'propagate':
         return this.#finish(ctx);
@@ -125,10 +125,10 @@ export class Leaving {
     nodeGone(ctx, name);
     if (!hasPeers) return this.#enter(ctx, 'propagate', 0);
     if (this.#intent !== undefined) {
-      this.#farewell = [wrapUserMessage(this.#intent), ctx.codec.encode(dead)];
+      this.#leaveMessages = [wrapUserMessage(this.#intent), ctx.codec.encode(dead)];
     }
-    const hasToldAll = this.#farewell.length > 0 && sendToEach(ctx, () => this.#farewell);
-    if (hasToldAll && this.#isQuick) this.#enter(ctx, 'farewell', farewellMs);
+    const hasToldAll = this.#leaveMessages.length > 0 && sendToEach(ctx, () => this.#leaveMessages);
+    if (hasToldAll && this.#isQuick) this.#enter(ctx, 'dead-sent', directLeaveMs);
     else this.#enter(ctx, 'dead', ctx.options.broadcastTimeoutMs);
     broadcastMessage(ctx, dead, () => this.#proceed(ctx, 'dead', true));
   }
@@ -155,7 +155,7 @@ export class Leaving {
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Scope, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {
-  if (ctx.census.live > farewellsMax) return false;
+  if (ctx.census.live > directLeaveMembersMax) return false;
   for (const member of ctx.members.values()) {
     if (isLive(member) && !ctx.isSelf(member.name)) sendMessages(ctx, member, messagesFor(member));
   }

@@ -110,7 +110,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     };
   }
 
-  farewell(): void {
+  announceClose(): void {
     // Nothing to do. A real driver announces the end of its worker thread here, but a simulation has no threads.
   }
 

@@ -13,7 +13,7 @@ import { StreamReader } from '../../wire/stream.ts';
 import type { StreamRead } from '../../wire/stream.ts';
 import type { DriverTally } from '../driver-tally.ts';
 import { sealed } from './sealed.ts';
-import { farewell } from './tether-keeper.ts';
+import { closeNotice } from './tether-keeper.ts';
 import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
@@ -93,10 +93,10 @@ export class Dialler {
     if (!output.expectsReply) exchange.connection.end();
   }
 
-  /** Sends the farewell byte on each tether request that has no reply yet, because the peer may have accepted it. */
-  farewell(): void {
+  /** Sends the close notice on each tether request that has no reply yet, because the peer may have accepted it. */
+  announceClose(): void {
     for (const { output, connection } of this.#exchanges.values()) {
-      if (output.tether !== undefined) connection?.write(farewell);
+      if (output.tether !== undefined) connection?.write(closeNotice);
     }
   }
 

@@ -1,13 +1,13 @@
 /**
  * Manages tethers. A tether is an idle TCP connection that is kept open to detect the end of the peer's process. A
- * tether carries no data, except for one "farewell" byte that announces an intentional close.
+ * tether carries no data, except for one byte, the close notice, which announces an intentional close.
  */
 
 import type { Input } from '../../core/input.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 
 /** The byte that announces an intentional close. If a connection closes without this byte, the peer's process died. */
-export const farewell = Uint8Array.of(0);
+export const closeNotice = Uint8Array.of(0);
 
 export class TetherKeeper {
   /** The open tethers, by tether id. The engine limits how many there are. */
@@ -20,12 +20,12 @@ export class TetherKeeper {
 
   /**
    * Keeps a connection open to detect the peer's death. Returns the listener for the connection's later events.
-   * `hasEarlyFarewell` is true if the farewell byte arrived together with the peer's ping or ack.
+   * `hasEarlyNotice` is true if the close notice arrived together with the peer's ping or ack.
    */
-  hold(tether: number, connection: Connection, hasEarlyFarewell: boolean): ConnectionListener {
+  hold(tether: number, connection: Connection, hasEarlyNotice: boolean): ConnectionListener {
     this.#connections.set(tether, connection);
     connection.keepAlive();
-    let hasParted = hasEarlyFarewell;
+    let hasParted = hasEarlyNotice;
     return {
       data: () => {
         hasParted = true;
@@ -47,15 +47,15 @@ export class TetherKeeper {
    * Tells all connected peers that the connections are about to close on purpose. Call this when the thread ends but
    * the process keeps running. The writes are synchronous, so the thread may exit right afterwards.
    */
-  farewell(): void {
-    for (const connection of this.#connections.values()) connection.write(farewell);
+  announceClose(): void {
+    for (const connection of this.#connections.values()) connection.write(closeNotice);
   }
 
   /** Closes a tether, after telling the peer that the close is intentional. */
   release(tether: number): void {
     const connection = this.#connections.get(tether);
     this.#connections.delete(tether);
-    connection?.write(farewell);
+    connection?.write(closeNotice);
     connection?.end();
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { asidesMax, reasonsFor } from '../../../src/journal/explanation.ts';
+import { repeatedStepsMax, reasonsFor } from '../../../src/journal/explanation.ts';
 import type { Reasons } from '../../../src/journal/explanation.ts';
 import { explanationText } from '../../../src/journal/explanation-text.ts';
 import { Journal } from '../../../src/journal/journal.ts';
@@ -131,7 +131,7 @@ describe('an alive member', () => {
     const told = reasons([...arrival(), ...disputes]);
     expect(told.status).toBe('alive');
     expect(told.since).toBe(1);
-    expect(told.chain).toHaveLength(1 + asidesMax);
+    expect(told.chain).toHaveLength(1 + repeatedStepsMax);
     expect(texts(told).at(-1)).toBe(
       'Another node claimed its name from 127.0.0.9:9, heard by gossip from web (127.0.0.1:7946), and was not believed: the name is known at 127.0.0.1:7946.',
     );

@@ -7,7 +7,7 @@ import { arrival, claim, fact } from './facts.ts';
 import { reasons, texts } from './reasons.ts';
 
 const address = { ip: '10.0.0.2', port: 7946 };
-const comes = (name: string, at: number): Fact =>
+const joins = (name: string, at: number): Fact =>
   fact({ kind: 'node-joined', name, at, ...claim(1), address });
 const leaves = (name: string, at: number): Fact =>
   fact({ kind: 'node-left', name, at, incarnation: 1 });
@@ -22,19 +22,19 @@ const gossip: Cause = { kind: 'gossip', via: '10.0.0.2:7946' };
 const stream: Cause = { kind: 'push-pull', via: '10.0.0.2:50000' };
 
 it.each([gossip, stream])('names no member that had left, for a $kind message', (cause) => {
-  const past = [comes('old', 1), leaves('old', 2)];
+  const past = [joins('old', 1), leaves('old', 2)];
   expect(sender(past, cause)).toBeUndefined();
-  expect(sender([...past, comes('new', 3)], cause)).toBe('new');
+  expect(sender([...past, joins('new', 3)], cause)).toBe('new');
   // The news of the sender itself can come a moment after its message.
-  expect(sender(past, cause, [comes('new', 100_001)])).toBe('new');
+  expect(sender(past, cause, [joins('new', 100_001)])).toBe('new');
 });
 
 it.each([gossip, stream])('names no later owner of the address, for a $kind message', (cause) => {
-  const later = [leaves('old', 200_000), comes('new', 300_000)];
-  expect(sender([comes('old', 1)], cause, later)).toBe('old');
+  const later = [leaves('old', 200_000), joins('new', 300_000)];
+  expect(sender([joins('old', 1)], cause, later)).toBe('old');
   expect(sender([], cause, later)).toBeUndefined();
 });
 
 it('does not take gossip from another port for that of the only member on the machine', () => {
-  expect(sender([comes('old', 1)], { kind: 'gossip', via: '10.0.0.2:7947' })).toBeUndefined();
+  expect(sender([joins('old', 1)], { kind: 'gossip', via: '10.0.0.2:7947' })).toBeUndefined();
 });

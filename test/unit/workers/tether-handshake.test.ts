@@ -17,10 +17,10 @@ describe('a tether that closes during its handshake', () => {
   const closing = ({ engine }: Node) => waitFor(() => engine.inputs('tether-closed')[0]);
   const quiet = { data: () => undefined, ended: () => undefined, closed: () => undefined };
 
-  it('gets a farewell from a thread that ends before it has read the ack', async () => {
+  it('gets a close notice from a thread that ends before it has read the ack', async () => {
     const [a, b] = [await node(), await node()];
     b.engine.react = (input) => {
-      if (input.kind === 'stream-request') a.driver.farewell();
+      if (input.kind === 'stream-request') a.driver.announceClose();
       return acceptTethers(input);
     };
     perform(a, [exchange(b.address, { tether: 1 })]);
@@ -35,7 +35,7 @@ describe('a tether that closes during its handshake', () => {
     ),
   );
 
-  it.each(cases)('counts a farewell in the same chunk as the ping (%#)', async (how) => {
+  it.each(cases)('counts a close notice in the same chunk as the ping (%#)', async (how) => {
     const b = await node(how);
     b.engine.react = acceptTethers;
     const connection = network().transport().dial(b.address, quiet);
@@ -45,7 +45,7 @@ describe('a tether that closes during its handshake', () => {
     expect(await closing(b)).toMatchObject({ tether: 7, hasParted: how.hasParted });
   });
 
-  it.each(cases)('counts a farewell in the same chunk as the ack (%#)', async (how) => {
+  it.each(cases)('counts a close notice in the same chunk as the ack (%#)', async (how) => {
     const a = await node(how);
     const reply = sealStream(ack, { ...how, isDialer: false });
     const to = await network()

@@ -118,7 +118,7 @@ describe('tethers', () => {
 });
 
 describe('a tether that closes', () => {
-  it('with a farewell starts no death check', () => {
+  it('with a close notice starts no death check', () => {
     const { node, tether } = tetheredTo('bc');
     node.input({ kind: 'tether-closed', tether, hasParted: true });
     node.advance(500);
