@@ -1,10 +1,11 @@
-/** An event from the start of a node has one Lamport time: at its sender, in the result of `emit`, and elsewhere. */
+/** An event from the start of a node is not lost, is not doubled, has one time, and is not delayed: in that order. */
 
 import { getEventListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
+import type { TestCluster } from '../../src/testing/index.ts';
 
 type Seeds = readonly (string | (() => Promise<string[]>))[];
 
@@ -56,6 +57,13 @@ const claimDuringJoin = (addresses: string[]) => (node: FolkmootNode) => {
 const lateSeed = [() => pause(3_000, ['a'])];
 const everywhere = (time: number) => [[time], [time], [time]];
 
+/** Collects the payloads of the claims that a node receives. */
+function payloadsOf(node: FolkmootNode): string[] {
+  const payloads: string[] = [];
+  node.on('claim').subscribe(({ payload }) => payloads.push(new TextDecoder().decode(payload)));
+  return payloads;
+}
+
 describe.each([9, 100])('after %i events, an event follows them all', (history) => {
   it.each<[string, Omit<Scene, 'history'>]>([
     ['the seeds are tried', { seeds: ['a', 'b'], start: claim }],
@@ -75,15 +83,16 @@ describe('an event of a node that is alone', () => {
     ['it has no seeds', 100, { start: claim }],
     ['its seeds are down', 1_600, { seeds: ['silent'], start: claim }],
     ['its join fails', 1_600, { start: claimDuringJoin(['silent']) }],
-  ])('keeps its time if %s', async (_, withinMs, scene) => {
+  ])("follows the cluster's events if %s", async (_, withinMs, scene) => {
     const { cluster, boot, times } = await clusterOf({ history: 9, ...scene });
     expect(await boot(withinMs)).toEqual({ time: 1 });
     await cluster.until(cluster.node('a').join(['c']));
-    expect(await times()).toEqual(everywhere(1));
+    expect(await times()).toEqual([[10], [10], [1]]);
   });
 
   it.each([
-    [28, 1],
+    [0, 1],
+    [28, 29],
     [29, 30],
   ])('arrives after %i events with the time %i', async (history, time) => {
     const { cluster, boot, times } = await clusterOf({ history, start: claim });
@@ -141,6 +150,45 @@ describe('an event of a node that is alone', () => {
     expect(cluster.apps.get('silent')?.times).toEqual([10]);
   });
 
+  it('reaches members that skip past times, through a seed that does not', async () => {
+    const skipping: Record<string, object> = {
+      restarted: { snapshot: '/snapshot' },
+      ignoring: { ignoreOld: true },
+    };
+    const node = (name: string) => ({ seeds: ['seed'], ...skipping[name] });
+    const options = { nodes: ['seed', 'restarted'], join: false, node };
+    const cluster = await startCluster(options, (one) => {
+      if (one.name === 'new') void one.emit('claim', 'new');
+      return payloadsOf(one);
+    });
+    await cluster.run(2_000);
+    for (let sent = 0; sent < 9; sent += 1) await cluster.until(cluster.node('seed').emit('old'));
+    await cluster.run(5_000);
+    cluster.crash('restarted');
+    cluster.restart('restarted');
+    cluster.add('ignoring');
+    await cluster.run(5_000);
+    cluster.add('new');
+    cluster.faults.isolate(['new']);
+    await cluster.run(2_500);
+    cluster.faults.heal();
+    await cluster.run(65_000);
+    expect([...cluster.apps.values()]).toEqual([['new'], ['new'], ['new'], ['new']]);
+  });
+
+  it('keeps its time among nodes that started with it', async () => {
+    const names = ['a', 'b', 'c'];
+    const options = { nodes: names, join: false, node: { seeds: [() => pause(3_000, names)] } };
+    const cluster = await startCluster(options, (one) => {
+      const times: number[] = [];
+      one.on('claim').subscribe(({ time }) => times.push(time));
+      void one.emit('claim', one.name);
+      return times;
+    });
+    await cluster.run(8_000);
+    expect([...cluster.apps.values()]).toEqual(names.map(() => [1, 1, 1]));
+  });
+
   it('does not wait for a second join', async () => {
     const start = claimDuringJoin(['silent']);
     const { cluster, boot } = await clusterOf({ history: 0, start });
@@ -159,7 +207,7 @@ describe('events that wait for the first join', () => {
     expect((await cluster.until(ended, { withinMs: 5_000 }))[0]).toEqual({ time: 1 });
   });
 
-  it('are sent when their signal ends the wait', async () => {
+  it('resolve when their signal ends the wait, and arrive later', async () => {
     const start = (node: FolkmootNode) => {
       const timeout = new AbortController();
       setTimeout(() => timeout.abort(), 200);
@@ -167,7 +215,7 @@ describe('events that wait for the first join', () => {
     };
     const { boot, times } = await clusterOf({ history: 9, seeds: lateSeed, start });
     expect(await boot(300)).toEqual({ time: 1 });
-    expect(await times()).toEqual(everywhere(1));
+    expect(await times()).toEqual([[10], [10], [1]]);
   });
 
   it('leave no listener on their signal', async () => {
@@ -220,5 +268,56 @@ describe('events that wait for the first join', () => {
     };
     const { boot } = await clusterOf({ history: 0, seeds: [seed], start });
     expect(await boot(1_000)).toEqual(Array.from({ length }, (_, index) => ({ time: index + 1 })));
+  });
+});
+
+describe('with ignoreOld', () => {
+  it.each<[string, (cluster: TestCluster<string[]>) => void]>([
+    ['is off', (cluster) => cluster.crash('b', { host: true })],
+    ['pauses', (cluster) => cluster.faults.pause('b', 3_000)],
+  ])('a seed that %s holds no new event back', async (_, harm) => {
+    const node = (name: string) => ({ seeds: ['a', 'b'], ignoreOld: name === 'c' });
+    const cluster = await startCluster({ nodes: ['a', 'b'], join: false, node }, payloadsOf);
+    await cluster.run(3_000);
+    await cluster.until(cluster.node('a').emit('claim', 'old'));
+    await cluster.run(3_000);
+    harm(cluster);
+    cluster.add('c');
+    await cluster.until(() => cluster.apps.has('c'));
+    await cluster.until(cluster.node('c').ready());
+    await cluster.until(cluster.node('a').emit('claim', 'new'));
+    await cluster.run(500);
+    expect(cluster.apps.get('c')).toEqual(['new']);
+    await cluster.run(65_000);
+    expect(cluster.apps.get('c')).toEqual(['new']);
+  });
+
+  it.each([1, 2, 3, 4, 5])(
+    "servers that start together get each other's events, and a later one none (seed %i)",
+    async (seed) => {
+      const names = ['a', 'b', 'c'];
+      const options = { nodes: names, seed, join: false, node: { seeds: names, ignoreOld: true } };
+      const cluster = await startCluster(options, async (one) => {
+        const payloads = payloadsOf(one);
+        if (one.name !== 'late') await one.emit('claim', one.name);
+        return payloads;
+      });
+      await cluster.run(5_000);
+      cluster.add('late');
+      await cluster.run(3_000);
+      const received = [...names, 'late'].map((name) => cluster.apps.get(name)?.toSorted());
+      expect(received).toEqual([names, names, names, []]);
+    },
+  );
+
+  it('an event does not wait if the node is ready', async () => {
+    const start = (node: FolkmootNode) => node.ready().then(() => claim(node));
+    const { boot } = await clusterOf({
+      history: 9,
+      seeds: ['a'],
+      options: { ignoreOld: true },
+      start,
+    });
+    expect(await boot(100)).toEqual({ time: 10 });
   });
 });

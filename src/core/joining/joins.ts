@@ -12,7 +12,7 @@ import { checkAddress } from '../detection/address-checks.ts';
 import { joinConcurrencyMax, widenAfterMs } from './join-pace.ts';
 import type { JoinFailure } from '../output.ts';
 import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
-import { releaseDeferredEvents } from '../messaging/user-events.ts';
+import { handleDeferredEvents } from '../messaging/user-events.ts';
 
 /** Initial number of targets that a join dials concurrently. The number keeps doubling until a target answers. */
 const joinConcurrencyMin = 8;
@@ -178,7 +178,7 @@ export class Joins {
     }
     if (join.running > 0) return;
     this.#running.delete(command);
-    if (join.ignoreOld) releaseDeferredEvents(ctx);
+    if (join.ignoreOld) handleDeferredEvents(ctx, ctx.deferredEvents.joinEnded());
     if (join.joined.length > 0) this.announce(ctx);
     const { joined, failures } = join;
     const value = { kind: 'join', joined, failures } as const;

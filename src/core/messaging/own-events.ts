@@ -4,6 +4,7 @@
  */
 
 import type { ErrorRecord } from '../../model/error.ts';
+import type { Command } from '../input.ts';
 import type { EventScope } from '../scopes.ts';
 import type { CommandValue } from '../output.ts';
 import { sendUserEvent } from './user-events.ts';
@@ -18,6 +19,8 @@ const eventsUnsentMax = 128;
 /** Maximum number of callers that can wait to send an event. */
 export const eventsWaitingMax = 512;
 
+type EventCommand = Extract<Command, { kind: 'user-event' }>;
+
 type Answer = (result: CommandValue | ErrorRecord) => void;
 
 interface Waiting {
@@ -28,9 +31,11 @@ interface Waiting {
 export class OwnEvents {
   #waiting: Waiting[] = [];
 
-  send(ctx: EventScope, request: UserEventRequest, answer: Answer): void {
+  send(ctx: EventScope, command: EventCommand, answer: Answer): void {
+    const { name, payload, coalesce } = command;
+    const request = { name, payload, coalesce, isDuringFirstJoin: command.isSeeking === true };
     // The events that have waited for the first join come in one burst, which is not the caller's fault.
-    const mayPass = request.isSeeking === true || !isCongested(ctx);
+    const mayPass = request.isDuringFirstJoin || !isCongested(ctx);
     if (this.#waiting.length === 0 && mayPass) return answer(sent(ctx, request));
     if (this.#waiting.length >= eventsWaitingMax) return answer(tooMany());
     this.#waiting.push({ request, answer });

@@ -20,6 +20,7 @@ export class FirstJoin {
   #delayed: (() => Promise<unknown>)[] | undefined;
   /** Set from the first event until the attempt ends. */
   #timer: NodeJS.Timeout | undefined;
+  #endTimer: NodeJS.Timeout | undefined;
   #hasCalledJoin = false;
 
   get isUnderWay(): boolean {
@@ -45,8 +46,16 @@ export class FirstJoin {
     this.#attempt?.resolve();
     this.#attempt = undefined;
     clearTimeout(this.#timer);
+    clearTimeout(this.#endTimer);
     this.#timer = undefined;
+    this.#endTimer = undefined;
     void this.flush();
+  }
+
+  /** Ends the attempt after `ms` if events wait for it, and otherwise at once. The maximum delay still applies. */
+  endAfter(ms: number): void {
+    if ((this.#delayed?.length ?? 0) === 0) this.end();
+    else this.#endTimer ??= setTimeout(() => this.end(), ms).unref();
   }
 
   /** Ends the delay, and sends the events. Resolves when the engine has answered. `undefined` if there are none. */
