@@ -93,7 +93,7 @@ describe.concurrent('an agent that restarts', () => {
       logger: false,
     });
     // The promise holds for a restart within the grace period. How long a restart takes depends on the machine, so no
-    // time passes for the reader. The end of the period is tested in virtual time, in unit/registry/restarting.test.ts.
+    // time passes for the reader. The end of the period is tested in virtual time, in restart-grace.test.ts.
     const registry = await openRegistry(node, {}, { ...systemClock, after: () => () => undefined });
     const check = { tcp: formatAddress(node.address), interval: '1s' };
     await using app = await start((folder) => ({

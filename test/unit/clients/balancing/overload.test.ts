@@ -1,0 +1,28 @@
+/** The scene of `stress/timed/overload.test.ts`, in virtual time. */
+
+import { expect, it } from 'vitest';
+
+import { play } from '../fleet.ts';
+import type { Call, Scene } from '../fleet.ts';
+
+const answered = (calls: readonly Call[]) => calls.filter(({ status }) => status === 200).length;
+
+it.each([1, 2, 3])(
+  'three overloaded servers answer as many requests as by round robin (seed %i)',
+  async (seed) => {
+    // The servers can answer 60 requests a second.
+    const scene: Scene = {
+      seed,
+      seconds: 45,
+      perSecond: 75,
+      loadAt: (now) => (now < 30_000 ? 1 : 0.4),
+      instances: [{}, {}, {}],
+      workers: () => 1,
+      cost: () => 50,
+      timeoutMs: 10_000,
+      isAborted: true,
+    };
+    const baseline = answered(await play(scene, { strategy: 'round-robin' }));
+    expect(answered(await play(scene))).toBeGreaterThan(0.97 * baseline);
+  },
+);
