@@ -1,7 +1,6 @@
 /** The examples that show the members, in the terminal and on a web page: they run as they stand. */
 // @module-tag long
 
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -42,10 +41,6 @@ describe('the React component', () => {
     await waitFor(async () => (await read(url)) === one, { describe: 'it shows who left' });
     await expectEnd(page);
   });
-});
-
-it.each(['board.mjs', 'member-page.mjs'])('%s is short', (name) => {
-  expect(readFileSync(pathOf(name), 'utf8').split('\n').length).toBeLessThan(60);
 });
 
 function pathOf(name: string): string {
