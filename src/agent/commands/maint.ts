@@ -24,7 +24,7 @@ export const maintSubcommand: SubcommandSpec<MaintFlags> = {
   usage: '[flags]',
   failure: 'the agent has no service with that id',
   details:
-    'A service in maintenance stays registered, but gets no requests. Without -enable or -disable, the command lists what is in maintenance on this agent.',
+    'A service in maintenance stays registered, but gets no requests. The command reaches only the services that are registered with this agent, not those of a program that embeds its own node. Without -enable or -disable, the command lists what is in maintenance on this agent.',
   examples: [
     ['folkmoot maint -enable -reason "new kernel"', 'take all services of this node out'],
     ['folkmoot maint -disable -service api', 'put the service with the id api back'],
@@ -54,6 +54,11 @@ export const maintSubcommand: SubcommandSpec<MaintFlags> = {
       if (format === 'json') context.out(json(entries));
       else if (enable || disable) context.out(`${printable(changeText(flags, entries))}\n`);
       else if (entries.length > 0) context.out(`${columns(entries.map(rowOf))}\n`);
+      const { services } = entries.find((entry) => entry.id === undefined) ?? {};
+      // Scripts compare standard output as a whole, so this line goes to standard error.
+      if (enable && id === undefined && format !== 'json' && services !== undefined) {
+        context.err(`${printable(takenOutText(services))}\n`);
+      }
       return 0;
     });
   },
@@ -75,6 +80,11 @@ function changeText({ enable, service }: MaintFlags, entries: readonly Maintenan
   }
   if (service !== undefined || entries.length === 0) return text;
   return `${text} It is still on for ${entries.map(({ id }) => `'${id}'`).join(', ')}.`;
+}
+
+function takenOutText(ids: readonly string[]): string {
+  if (ids.length > 0) return `Taken out: ${ids.map((id) => `'${id}'`).join(', ')}.`;
+  return 'No service was taken out, because this node has none. For a program that embeds its own node, call serveRpc there, and give its address with -rpc-addr.';
 }
 
 function rowOf({ id, reason }: MaintenanceEntry): string[] {

@@ -27,3 +27,22 @@ it('takes a service or the node out, lists both, and puts them back', async () =
   expect(unknown).toMatchObject({ exitCode: 1, err: expect.stringContaining('There are: api') });
   expect(both.err).toContain('Give either -enable or -disable.');
 });
+
+it('says which services the maintenance of a node takes out, beside its usual output', async () => {
+  await using agent = await startOurAgent({ name: 'a', flags: ['-registry'] });
+  const run = (line: string) =>
+    new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();
+  const out = 'Maintenance is on for the node.\n';
+  expect(await run('maint -enable')).toMatchObject({
+    exitCode: 0,
+    out,
+    err: expect.stringMatching(/^No service was taken out.*serveRpc/),
+  });
+  await run('register -service web -port 80');
+  await run('register -service api -port 8080');
+  expect(await run('maint -enable')).toMatchObject({ out, err: "Taken out: 'api', 'web'.\n" });
+  const asJson = await run('maint -enable -format json');
+  expect(JSON.parse(asJson.out)).toEqual([{ reason: '', services: ['api', 'web'] }]);
+  expect(asJson.err).toBe('');
+  expect((await run('maint -enable -service api')).err).toBe('');
+});

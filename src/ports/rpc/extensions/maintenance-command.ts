@@ -9,6 +9,8 @@ import type { BodyFields } from './request-body.ts';
 export interface MaintenanceEntry {
   readonly id?: string;
   readonly reason: string;
+  /** In the node's entry: the ids of the services that it takes out. Agents before 0.8.0 do not send them. */
+  readonly services?: readonly string[];
 }
 
 /**
@@ -39,5 +41,6 @@ function entriesOf({ own, registrations }: ServiceRegistry): readonly Maintenanc
     instance?.maintenanceReason === undefined ? [] : [{ id, reason: instance.maintenanceReason }],
   );
   const { maintenanceReason: reason } = own;
-  return reason === undefined ? services : [{ reason }, ...services];
+  if (reason === undefined) return services;
+  return [{ reason, services: [...registrations.keys()].toSorted() }, ...services];
 }
