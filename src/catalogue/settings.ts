@@ -1,5 +1,6 @@
 /** The settings of a node's catalogue. */
 
+import { highestNodeLimits } from '../model/highest-limits.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 
 /** The size limits for one member's services, as enforced by Folkmoot releases before 0.3.0. */
@@ -48,9 +49,7 @@ export const catalogueDefaults: CatalogueLimits = {
   burstBytesMax: 32 * 1024,
   changeSetsPerSecondMax: 5,
   changeSetsBurstMax: 20,
-  recordBytesMax: 4096,
-  servicesPerNodeMax: 1024,
-  nodeBytesMax: 4 * 1024 * 1024,
+  ...highestNodeLimits,
   catalogueBytesMax: 64 * 1024 * 1024,
   tombstonesMax: 1024,
   tombstoneTimeoutMs: 3_600_000,

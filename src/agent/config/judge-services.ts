@@ -1,6 +1,7 @@
 /** Validates the services and checks in the configuration before the agent joins a cluster. */
 
 import { errorMessage } from '../../model/error-message.ts';
+import { raisingHelps } from '../../model/highest-limits.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
 import {
@@ -33,7 +34,10 @@ export function judgeDeclarations(
   const { services: given = [], checks = [] } = config;
   const max = limits.servicesPerNodeMax;
   if (given.length > max) {
-    const text = `${given.length} services are too many for one node: ${max} at most. Raise ${configKeys.registryServicesPerNodeMax.name}.`;
+    const remedy = raisingHelps('servicesPerNodeMax', given.length)
+      ? `Raise ${configKeys.registryServicesPerNodeMax.name}.`
+      : 'Spread them over more agents.';
+    const text = `${given.length} services are too many for one node: ${max} at most. ${remedy}`;
     throw configError(origin('services'), text);
   }
   const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
@@ -83,7 +87,9 @@ export function conflictAmong(
     ids.hold(service.record.id, service.specs);
     bytes += recordBytesOf(service);
     for (const limit of ['nodeBytesMax', 'catalogueBytesMax'] as const) {
-      const remedy = 'Declare less, or raise the limit on every node.';
+      const remedy = raisingHelps(limit, bytes)
+        ? 'Declare less, or raise the limit on every node.'
+        : 'Declare less.';
       demandWithin(setting.limits, limit, bytes, remedy);
     }
   };

@@ -12,6 +12,7 @@ import type { CatalogueVersion } from '../../catalogue/order.ts';
 import type { OwnChange } from '../../catalogue/owner-log.ts';
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { ErrorRecord } from '../../model/error.ts';
+import { raisingHelps } from '../../model/highest-limits.ts';
 import { optionName } from '../../model/option-name.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
 import { randomInteger } from '../../model/random.ts';
@@ -192,9 +193,10 @@ export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
 }
 
 function limitError({ limit, value, max }: ExceededLimit, naming: OptionNaming): ErrorRecord {
+  const raise = raisingHelps(limit, value) ? ', or raise the limit on every node' : '';
   return {
     code: 'ERR_SERVICE_LIMIT',
-    message: `${optionName(limit, naming)} would be exceeded: ${value} of at most ${max}; register less, or raise the limit on every node`,
+    message: `${optionName(limit, naming)} would be exceeded: ${value} of at most ${max}; register less${raise}`,
     details: { limit, value, max },
   };
 }

@@ -7,6 +7,7 @@ import { MainBeat } from '../../checks/main-beat.ts';
 import type { Expiry } from '../../checks/registrar-protocol.ts';
 import { isLoopback } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { raisingHelps } from '../../model/highest-limits.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -115,9 +116,12 @@ export class Registrations {
     const { servicesMax: servicesPerNodeMax, optionNames } = this.#options;
     const isOfNode = service === nodeRecordService;
     if (!isOfNode) {
-      const remedy = 'Deregister some, or raise the limit.';
+      const count = this.#byId.size + 1;
+      const remedy = raisingHelps('servicesPerNodeMax', count)
+        ? 'Deregister some, or raise the limit.'
+        : 'Deregister some, or spread them over more nodes.';
       const limits = { servicesPerNodeMax, optionNames };
-      demandWithin(limits, 'servicesPerNodeMax', this.#byId.size + 1, remedy);
+      demandWithin(limits, 'servicesPerNodeMax', count, remedy);
     }
     if (isOfNode) this.#node = registration;
     else this.#byId.set(id, registration);

@@ -35,6 +35,10 @@ describe('the registry', () => {
       },
       /64 at most. Raise registry_services_per_node_max/,
     ],
+    [
+      { services: Array.from({ length: 1_025 }, (_, at) => ({ service: `s${at}`, port: 80 })) },
+      /1024 at most\. Spread them over more agents\.$/,
+    ],
     [{ zone: 'z'.repeat(200) }, /zone: not valid: 'z+'\. Give a text of 0 to/],
   ])('has no part that is refused only once the node is in its cluster', async (config, text) => {
     await expect(resolve(config)).rejects.toThrow(text);

@@ -36,6 +36,7 @@ describe('data that is too large for any message', () => {
     }
     expect(outcome(node.result(put(node, { web: 'x'.repeat(4_097) })))).toMatchObject({
       code: 'ERR_SERVICE_LIMIT',
+      message: expect.stringMatching(/register less$/),
       details: { max: 4_096 },
     });
     expect(outcome(node.result(put(node, { ['ä'.repeat(127)]: 'x'.repeat(4_096) })))).toMatchObject(

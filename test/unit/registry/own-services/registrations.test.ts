@@ -79,7 +79,18 @@ describe('register', () => {
     await expect(registry.register({ service: 'b', port: 1 })).rejects.toMatchObject({
       code: 'ERR_SERVICE_LIMIT',
       details: { limit: 'servicesPerNodeMax', value: 2, max: 1 },
+      message: expect.stringContaining('raise the limit'),
     });
+  });
+
+  it('does not advise to raise the limit on services when it is at its highest', async () => {
+    const registry = await new FakeNode().open();
+    await Promise.all(
+      Array.from({ length: 1_024 }, (_, at) => registry.register({ service: `s${at}`, port: 1 })),
+    );
+    await expect(registry.register({ service: 'more', port: 1 })).rejects.toThrow(
+      /is 1024, and this would be 1025\. Deregister some, or spread them over more nodes\.$/,
+    );
   });
 
   it('is refused with ERR_STATE when the node is not up', async () => {
