@@ -17,7 +17,9 @@ import { Store } from './partitioned-log/store.mjs';
 const { NAME: name = hostname(), DATA = join('data', name), PORT = 8080 } = process.env;
 
 async function joinCluster() {
-  const { BIND: bind, SEEDS, RPC, FOLKMOOT_KEY: encryptKey } = process.env;
+  const { BIND: bind, SEEDS, RPC } = process.env;
+  // Older manifests set FOLKMOOT_KEY.
+  const encryptKey = process.env.FOLKMOOT_ENCRYPT_KEY ?? process.env.FOLKMOOT_KEY;
   const seeds = SEEDS?.split(';') ?? [];
   const node = await createNode({ name, bind, seeds, label: 'log', encryptKey });
   // A node that has failed never comes back, so let the supervisor restart the process.

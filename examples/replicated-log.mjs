@@ -1,6 +1,7 @@
 // A log in memory that every server has whole. Servers may come and go, as long as one stays.
+//   export SEEDS='127.0.0.1:7001;127.0.0.1:7002'
 //   NAME=a BIND=127.0.0.1:7001 PORT=8001 node replicated-log.mjs
-//   NAME=b BIND=127.0.0.1:7002 PORT=8002 SEEDS=127.0.0.1:7001 node replicated-log.mjs
+//   NAME=b BIND=127.0.0.1:7002 PORT=8002 node replicated-log.mjs
 //   curl -d hello 127.0.0.1:8001/records; curl '127.0.0.1:8002/records?from=0'
 // Packages: folkmoot
 import { createServer } from 'node:http';
@@ -10,7 +11,9 @@ import { handlerOf } from './replicated-log/http.mjs';
 import { Replication } from './replicated-log/replication.mjs';
 import { Store } from './replicated-log/store.mjs';
 
-const { NAME: name, BIND: bind, SEEDS, PORT = 8080, FOLKMOOT_KEY: encryptKey } = process.env;
+const { NAME: name, BIND: bind, SEEDS, PORT = 8080 } = process.env;
+// Older manifests set FOLKMOOT_KEY.
+const encryptKey = process.env.FOLKMOOT_ENCRYPT_KEY ?? process.env.FOLKMOOT_KEY;
 const keys = [process.env.FOLKMOOT_SPARE_KEY].filter(Boolean);
 const options = { name, bind, seeds: SEEDS?.split(';') ?? [], label: 'log', encryptKey, keys };
 

@@ -20,7 +20,8 @@ services:
     environment:
       PORT: 8080
       SEEDS: folkmoot-seeds
-      FOLKMOOT_KEY: ${FOLKMOOT_KEY:?make one with folkmoot keygen}
+      # An older .env file sets FOLKMOOT_KEY.
+      FOLKMOOT_ENCRYPT_KEY: &key ${FOLKMOOT_ENCRYPT_KEY:-${FOLKMOOT_KEY:?set FOLKMOOT_ENCRYPT_KEY to a key from folkmoot keygen}}
     volumes:
       - ../../examples/replicated-log.mjs:/opt/folkmoot/replicated-log.mjs:ro
       - ../../examples/replicated-log:/opt/folkmoot/replicated-log:ro
@@ -50,7 +51,7 @@ services:
       - -http-addr=0.0.0.0:8500
       - -dns-addr=0.0.0.0:8600
     environment:
-      FOLKMOOT_ENCRYPT_KEY: ${FOLKMOOT_KEY:?make one with folkmoot keygen}
+      FOLKMOOT_ENCRYPT_KEY: *key
       FOLKMOOT_HTTP_WRITE_TOKEN: ${FOLKMOOT_TOKEN:?make one with folkmoot keygen}
       # The label that the program gives its node. All members need the same.
       FOLKMOOT_LABEL: log

@@ -35,6 +35,10 @@ spec:
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
             - { name: SEEDS, value: folkmoot-seeds }
+            - name: FOLKMOOT_ENCRYPT_KEY
+              valueFrom:
+                secretKeyRef: { name: folkmoot, key: gossip-key }
+            # An image that reads only this older name would otherwise run without a key.
             - name: FOLKMOOT_KEY
               valueFrom:
                 secretKeyRef: { name: folkmoot, key: gossip-key }

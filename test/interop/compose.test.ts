@@ -28,7 +28,8 @@ interface Service {
 
 const compose = serverProgram('docker-compose');
 const file = fileURLToPath(new URL('../../packaging/compose/compose.yaml', import.meta.url));
-const secrets = { FOLKMOOT_KEY: randomBytes(32).toString('base64'), FOLKMOOT_TOKEN: 'token' };
+const key = randomBytes(32).toString('base64');
+const secrets = { FOLKMOOT_ENCRYPT_KEY: key, FOLKMOOT_TOKEN: 'token' };
 
 function servicesWith(env: Record<string, string>): Record<'agent' | 'log', Service> {
   const binary = 'binary' in compose ? compose.binary : '';
@@ -47,8 +48,14 @@ describe.skipIf('reason' in compose)('the Compose file, with docker-compose', ()
 
   it('says how to make the key that it lacks', () => {
     expect(() => servicesWith({ FOLKMOOT_TOKEN: 'token' })).toThrow(
-      /FOLKMOOT_KEY.*folkmoot keygen/,
+      /FOLKMOOT_ENCRYPT_KEY.*folkmoot keygen/,
     );
+  });
+
+  it('takes the key from an older .env file too', () => {
+    const services = servicesWith({ FOLKMOOT_KEY: key, FOLKMOOT_TOKEN: 'token' });
+    expect(services).toEqual(servicesWith(secrets));
+    expect(services.log.environment).toMatchObject({ FOLKMOOT_ENCRYPT_KEY: key });
   });
 
   it.skipIf(!hasNamespaces)('has commands that make one healthy cluster', async () => {

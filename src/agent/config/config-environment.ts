@@ -53,7 +53,8 @@ export function unknownVariables(environment: Variables): readonly string[] {
     prefix: 'FOLKMOOT_',
     known,
     meant: (rest) => {
-      const name = meantKey(rest);
+      // Programs often keep their key in FOLKMOOT_KEY. To read it would cut the agent off from unencrypted members.
+      const name = rest === 'KEY' ? 'encryptKey' : meantKey(rest);
       return name === undefined ? undefined : environmentName(name);
     },
   });

@@ -102,7 +102,7 @@ describe.runIf(hasLoopbackRange).concurrent('the recipe for a cloud', () => {
     await using child = new Child({
       command: process.execPath,
       args: ['--input-type=module', '--eval', program],
-      env: { ...cloud.env, FOLKMOOT_KEY: key },
+      env: { ...cloud.env, FOLKMOOT_ENCRYPT_KEY: key },
     });
     await expectJoin(cloud, child);
   });
