@@ -23,8 +23,8 @@ import { rolldown } from 'rolldown';
 import { capture, root } from './run.mjs';
 
 /** Bytes of the package, packed and unpacked. These bounds catch files that were added by accident. */
-const packedBytesMax = 4_500_000;
-const unpackedBytesMax = 17_000_000;
+const packedBytesMax = 3_000_000;
+const unpackedBytesMax = 9_500_000;
 /** Bytes of the web page as a browser loads it, compressed. */
 const pageBytesMax = 100_000;
 
@@ -40,10 +40,7 @@ const needed = [
   'SECURITY.md',
 ];
 const allowed =
-  /^(?:[A-Z]+(?:\.md)?|package\.json|(?:docs|examples|packaging)\/.*|dist\/.*\.(?:c?js|map|d\.ts|json|txt))$/;
-
-/** The bundler writes these chunks itself, so they have no source to map to. */
-const bundlerHelpers = /rolldown-runtime|usingCtx/;
+  /^(?:[A-Z]+(?:\.md)?|package\.json|(?:docs|examples|packaging)\/.*|dist\/.*\.(?:c?js|d\.ts|json|txt))$/;
 
 const peers = Object.keys(manifest.peerDependencies);
 /**
@@ -83,7 +80,6 @@ const home = mkdtempSync(join(place(), 'folkmoot-package-'));
 try {
   const packed = pack();
   look(packed);
-  checkInlined(packed);
   await weighPage();
   await lint(packed);
   install(packed);
@@ -145,10 +141,9 @@ function look({ files, size, unpackedSize }) {
     needed.filter((path) => !paths.includes(path)),
   );
   refuse('that its README links to, but that it lacks', deadLinks(paths));
-  const code = paths.filter((path) => /^dist\/(?:agent|chunks)\/.*\.js$/.test(path));
   refuse(
-    'without a source map',
-    code.filter((path) => !paths.includes(`${path}.map`) && !bundlerHelpers.test(path)),
+    'that refer to a source map',
+    paths.filter((path) => path.startsWith('dist/') && refersToMap(path)),
   );
   if (size > packedBytesMax || unpackedSize > unpackedBytesMax) {
     throw new Error(
@@ -175,22 +170,8 @@ function deadLinks(paths) {
     .filter((target) => !paths.some((path) => path === target || path.startsWith(`${target}/`)));
 }
 
-/** Each package whose code is copied into this one must be in the SBOM, and the library must copy none. */
-function checkInlined({ files }) {
-  const { components } = JSON.parse(readFileSync(join(root, 'dist', 'inlined.cdx.json'), 'utf8'));
-  const undeclared = files.filter(({ path }) => {
-    if (!path.endsWith('.map')) return false;
-    const { sources } = JSON.parse(readFileSync(join(root, path), 'utf8'));
-    const names = sources.flatMap(
-      (source) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(source)?.[1] ?? [],
-    );
-    if (path.startsWith('dist/chunks/')) return names.length > 0;
-    return names.some((name) => !components.some((component) => component.name === name));
-  });
-  refuse(
-    'that hide another package',
-    undeclared.map(({ path }) => path),
-  );
+function refersToMap(path) {
+  return /\/[/*]# sourceMappingURL=/.test(readFileSync(join(root, path), 'utf8'));
 }
 
 function refuse(what, paths) {

@@ -13,10 +13,7 @@ const folders = new Set();
 export const listInlined = {
   name: 'list-inlined',
   generateBundle(_, files) {
-    for (const id of Object.values(files).flatMap((file) => file.moduleIds ?? [])) {
-      const folder = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id.replaceAll('\\', '/'))?.[0];
-      if (folder !== undefined) folders.add(folder);
-    }
+    for (const folder of foldersIn(files)) folders.add(folder);
   },
   writeBundle() {
     const packages = [...folders].toSorted((a, b) => a.localeCompare(b)).map(packageIn);
@@ -26,6 +23,23 @@ export const listInlined = {
     writeFileSync(join(root, 'dist', 'inlined.cdx.json'), `${sbom}\n`);
   },
 };
+
+/** Fails the build of the library if it would copy a package, which `npm audit` and `overrides` could not see. */
+export const refuseInlined = {
+  name: 'refuse-inlined',
+  generateBundle(_, files) {
+    const [folder] = foldersIn(files);
+    if (folder !== undefined) this.error(`the library must import ${folder}, and not copy it`);
+  },
+};
+
+function foldersIn(files) {
+  return Object.values(files)
+    .flatMap((file) => file.moduleIds ?? [])
+    .flatMap(
+      (id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id.replaceAll('\\', '/'))?.[0] ?? [],
+    );
+}
 
 function packageIn(folder) {
   const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
