@@ -1,6 +1,7 @@
-/** Makes the API reference in docs/api: one page for each subpath in the `exports` of package.json. */
+/** Makes the API reference in docs/api: one page for each subpath in the `exports` of package.json, and the limits. */
 
 import { relative } from 'node:path';
+import { boundsTables } from '../tables/bounds.ts';
 import { code, tableOf } from '../tables/markdown.ts';
 import { root } from '../tables/root.ts';
 import { Declarations } from './declarations.ts';
@@ -34,7 +35,11 @@ export function apiPages(): ReadonlyMap<string, string> {
   const pages = reference.subpaths.map(
     (subpath) => [`docs/api/${subpath.file}`, reference.pageOf(subpath)] as const,
   );
-  return new Map([['docs/api/README.md', indexOf(reference.subpaths)], ...pages]);
+  return new Map([
+    ['docs/api/README.md', indexOf(reference.subpaths)],
+    ['docs/api/limits.md', limitsPage()],
+    ...pages,
+  ]);
 }
 
 class Reference {
@@ -148,8 +153,17 @@ function indexOf(subpaths: readonly Subpath[]): string {
   const rows = subpaths.map((each) => [`[${code(each.name)}](${each.file})`, each.summary]);
   return pageOf(
     'API reference',
-    'Each page lists the exports of one import path, with their signatures and comments. For explanations and examples, start at [the manual](../README.md).',
+    'Each page lists the exports of one import path, with their signatures and comments. For explanations and examples, start at [the manual](../README.md). A further page lists [the fixed limits](limits.md).',
     tableOf(['import path', 'contents'], rows),
+  );
+}
+
+function limitsPage(): string {
+  return pageOf(
+    'Fixed limits',
+    'These limits are fixed, except for `connectionsMax` and `heldBytesMax` of [`serveRpc`](../reference/RPC.md#server). [Limits](../operations/LIMITS.md) lists those that you can set.',
+    'A name in parentheses, such as (`too-large`), is [a counter](../operations/OBSERVING.md#counters-of-refusals). _Instructions_ measure the compiled size of a regular expression in RE2, which matches in linear time.',
+    boundsTables(),
   );
 }
 

@@ -1,4 +1,4 @@
-/** The tables of fixed limits in LIMITS.md. The wording is in this file, and the values are read from the source. */
+/** The tables of fixed limits in docs/api/limits.md. The wording is in this file, and the values are read from the source. */
 
 import type { Sections } from './bound-rows.ts';
 import { callSections } from './call-bounds.ts';
@@ -354,7 +354,7 @@ export function boundsTables(): string {
           phrases.map((phrase) => [phraseText(path, phrase), seen]),
         ),
       );
-      return `### ${title}\n\n${tableOf(['limit', 'what happens at the limit'], lines)}`;
+      return `## ${title}\n\n${tableOf(['limit', 'what happens at the limit'], lines)}`;
     })
     .join('\n\n');
 }

@@ -1,4 +1,4 @@
-/** The limits that a program's calls meet, for the tables in LIMITS.md. */
+/** The limits that a program's calls meet, for the tables in docs/api/limits.md. */
 
 import type { Sections } from './bound-rows.ts';
 

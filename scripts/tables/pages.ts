@@ -21,7 +21,7 @@ export interface Page {
 export function pagesWithTables(): readonly Page[] {
   return readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .map((name) => join('docs', name))
-    .concat('README.md', 'SECURITY.md')
+    .concat('README.md')
     .filter((path) => path.endsWith('.md'))
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8');

@@ -1,6 +1,5 @@
 /** The tables of the manual that are made from the code, by the names in their markers. */
 
-import { boundsTables } from './bounds.ts';
 import { configKeysTables } from './config-keys.ts';
 import { conformanceTable } from './conformance.ts';
 import { consulDifferencesTable } from './consul-differences.ts';
@@ -18,7 +17,6 @@ import { subcommandsTable } from './subcommands.ts';
 
 export const tables: Readonly<Record<string, () => string>> = {
   'backend-options': () => optionsTable(['backends/server-options.ts', 'ServerRegistryOptions']),
-  bounds: boundsTables,
   'config-keys': configKeysTables,
   conformance: conformanceTable,
   'consul-options': () => optionsTable(['backends/consul/connect-consul.ts', 'ConsulOptions']),

@@ -1,6 +1,7 @@
 /** The programs of docs/guides, pasted into files and run as each guide says. The cloud recipe has its own test. */
 // @module-tag long
 
+import { execSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -24,7 +25,11 @@ describe.concurrent('the guide', () => {
     const [member = '', additions = ''] = blocksOf('GETTING-STARTED');
     const seeds = [await freeAddress(), await freeAddress(), await freeAddress()] as const;
     const start = (code: string, index: 0 | 1 | 2): Child =>
-      paste(code, { NAME: `web-${index + 1}`, BIND: seeds[index], FOLKMOOT_KEY: key }, ...seeds);
+      paste(
+        code,
+        { NAME: `web-${index + 1}`, BIND: seeds[index], FOLKMOOT_ENCRYPT_KEY: key },
+        ...seeds,
+      );
     await using first = start(member + additions, 0);
     await expectLine(first, 'hello from web-1');
     expect(first.lines).toContain('ready, members: web-1');
@@ -37,20 +42,44 @@ describe.concurrent('the guide', () => {
     await expectLine(first, 'web-3 is left');
     await second.kill();
     await expectLine(first, 'web-2 is failed');
+    expect(first.text()).not.toContain('undefined');
   });
 
   it('SERVICES calls both instances, then the remaining one, then none', async () => {
     const [prices = '', shop = ''] = blocksOf('SERVICES');
-    const seed = await freeAddress();
-    await using first = paste(prices, { NAME: 'prices-1', BIND: seed });
-    await using second = paste(prices, { NAME: 'prices-2', BIND: await freeAddress() }, seed);
-    await using client = paste(shop, { NAME: 'shop', BIND: await freeAddress() }, seed);
+    const seeds = [await freeAddress(), await freeAddress()] as const;
+    await using first = paste(prices, { NAME: 'prices-1', BIND: seeds[0] }, ...seeds);
+    await using second = paste(prices, { NAME: 'prices-2', BIND: seeds[1] }, ...seeds);
+    await using client = paste(shop, { NAME: 'shop', BIND: await freeAddress() }, ...seeds);
     await expectLine(client, 'prices-1: tea costs 3 euros');
     await expectLine(client, 'prices-2: tea costs 3 euros');
     await interrupt(first);
     await expectLine(client, 'prices-2: tea costs 3 euros', client.lines.length);
     await interrupt(second);
     await expectLine(client, 'request failed: ERR_NO_INSTANCE', client.lines.length);
+  });
+
+  it('SERVICES takes an embedded service out with its commands, and puts it back', async () => {
+    const [prices = '', shop = '', ...others] = blocksOf('SERVICES');
+    const port = others.find((block) => block.includes('serveRpc'));
+    const commands = blocksOf('SERVICES', 'sh').join('');
+    const [enable = '', disable = ''] = commands.match(/(?<=^npx folkmoot )maint -.*/gm) ?? [];
+    const [seed, RPC] = [await freeAddress(), await freeAddress()];
+    const run = (line: string): string =>
+      execSync(`"${process.execPath}" "${root}/dist/agent/main.js" ${line}`, {
+        env: { FOLKMOOT_RPC_ADDR: RPC },
+        encoding: 'utf8',
+      });
+    const code = `${prices}${port}console.log('up');`;
+    await using server = paste(code, { NAME: 'prices-1', BIND: seed, RPC }, seed);
+    await using client = paste(shop, { NAME: 'shop', BIND: await freeAddress() }, seed);
+    await expectLine(server, 'up');
+    await expectLine(client, 'prices-1: tea costs 3 euros');
+    expect(run(enable)).toBe("Maintenance is on for 'prices'.\n");
+    await expectLine(client, 'request failed: ERR_NO_INSTANCE', client.lines.length);
+    const refused = client.lines.length;
+    run(disable);
+    await expectLine(client, 'prices-1: tea costs 3 euros', refused);
   });
 
   it('REPLICATED-LOG copies a record to a peer, and back after a crash', async () => {
@@ -76,7 +105,7 @@ describe.concurrent('the guide', () => {
   it('KUBERNETES becomes ready, and exits on SIGTERM', async () => {
     const [server = ''] = blocksOf('KUBERNETES');
     const PORT = `${await freePort('0.0.0.0')}`;
-    await using pod = paste(server, { BIND: await freeAddress(), PORT, FOLKMOOT_KEY: key });
+    await using pod = paste(server, { BIND: await freeAddress(), PORT, FOLKMOOT_ENCRYPT_KEY: key });
     await expectBody(PORT, '/ready', 'ready');
     await interrupt(pod, 'SIGTERM');
   });
@@ -127,9 +156,13 @@ describe.concurrent('the guide', () => {
     const [probe = ''] = blocksOf('TROUBLESHOOTING');
     const [member = ''] = blocksOf('GETTING-STARTED');
     const seed = await freeAddress();
-    await using cluster = paste(member, { NAME: 'web-1', BIND: seed, FOLKMOOT_KEY: key });
+    await using cluster = paste(member, { NAME: 'web-1', BIND: seed, FOLKMOOT_ENCRYPT_KEY: key });
     await expectLine(cluster, 'ready, members: web-1');
-    await using withKey = paste(probe, { BIND: await freeAddress(), FOLKMOOT_KEY: key }, seed);
+    await using withKey = paste(
+      probe,
+      { BIND: await freeAddress(), FOLKMOOT_ENCRYPT_KEY: key },
+      seed,
+    );
     await using withoutKey = paste(probe, { BIND: await freeAddress() }, seed);
     await Promise.all([withKey.ended, withoutKey.ended]);
     expect(withKey.text()).toMatch(/^web-1: UDP \S+, TCP \S+$/m);

@@ -51,7 +51,7 @@ describe.concurrent('the README', () => {
 
   it('has two servers find each other, and prints who fails, returns and leaves', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
-    await using one = paste('hello.mjs', `${hello}\n${handler}\n${follow}`, first);
+    await using one = paste('hello.mjs', `${hello}\n${handler}\n${follow}`, first, second);
     await expectLine(one, `here are server-${first}`);
     const joining = [second, first] as const;
     await using two = paste('hello.mjs', hello, ...joining);
@@ -72,7 +72,7 @@ describe.concurrent('the README', () => {
 
   it('calls a service by name, also when one of its servers dies', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
-    await using one = paste('web.mjs', web, first);
+    await using one = paste('web.mjs', web, first, second);
     await expectLine(one, `hello from web-${first}`);
     await using two = paste('web.mjs', web, second, first);
     await expectLine(one, `hello from web-${second}`);

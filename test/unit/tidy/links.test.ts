@@ -1,4 +1,4 @@
-/** The links between the pages lead somewhere. */
+/** The links between the pages, and those from the code to the pages, lead somewhere. */
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -18,6 +18,17 @@ it('every link of a page leads to a file of the repository, and to a heading tha
       .filter((target) => !/^\w+:/.test(target) && !leads(path, target))
       .map((target) => `${path}: ${target}`),
   );
+  expect(broken).toEqual([]);
+});
+
+it('every page that a message, a comment or a manifest names is there, with its heading', () => {
+  const broken = trackedFiles()
+    .filter(({ path }) => /^(?:src|packaging|examples)\/(?!.*\.md$)/.test(path))
+    .flatMap(({ path, text }) =>
+      (text.match(/\bdocs\/[\w/-]+\.md(?:#[\w-]+)?/g) ?? [])
+        .filter((target) => !leads('README.md', target))
+        .map((target) => `${path}: ${target}`),
+    );
   expect(broken).toEqual([]);
 });
 

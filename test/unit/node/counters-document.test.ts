@@ -1,4 +1,4 @@
-/** The counters that SECURITY.md names exist. */
+/** The counters that OBSERVING.md names exist. */
 
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const document = readFileSync(join(root, 'SECURITY.md'), 'utf8');
+const document = readFileSync(join(root, 'docs/operations/OBSERVING.md'), 'utf8');
 
 /** The rows of the table whose first column has this heading. Cells are trimmed and have no backticks. */
 function tableOf(head: string): readonly (readonly string[])[] {
   const lines = document.split('\n');
   const start = lines.findIndex((line) => line.startsWith(`| ${head}`));
-  if (start === -1) throw new Error(`SECURITY.md has no table with the head '${head}'`);
+  if (start === -1) throw new Error(`OBSERVING.md has no table with the head '${head}'`);
   const rows: string[][] = [];
   for (const line of lines.slice(start + 2)) {
     if (!line.startsWith('|')) break;
@@ -36,7 +36,7 @@ function wordsIn(texts: readonly string[], pattern: RegExp): ReadonlySet<string>
   );
 }
 
-it('SECURITY.md has counters by their names', () => {
+it('OBSERVING.md has counters by their names', () => {
   const counters = wordsIn(
     sourcesOf('core', 'catalogue', 'workers', 'ports/rpc', 'agent', 'seeds'),
     /readonly (\w+): number;/g,
