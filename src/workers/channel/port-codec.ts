@@ -37,7 +37,7 @@ export class PortCodec<Message = ToHost> {
 }
 
 /** What the engine's thread passes to `postMessage`. */
-export type PostedMessage = Uint8Array | Batch | PackedEvents;
+export type PostedMessage = Uint8Array | PackedEvents;
 
 /** One end of the port of the engine's thread. Both ends run the same release, so their format is free to change. */
 export class ThreadCodec {
@@ -47,26 +47,16 @@ export class ThreadCodec {
 
   encode(message: ToHost): PostedMessage {
     if (message.kind !== 'batch') return this.#codec.encode([protectText(message)]);
-    const small = hasFewFactsOnly(message) ? message : packEvents(message);
-    if (small !== undefined) return small;
+    const events = packEvents(message);
+    if (events !== undefined) return events;
     // The catalogue's names go into URLs and the keys of other stores, which need valid UTF-8.
     return this.#codec.encode([protectText({ ...message, registry: undefined }), message.registry]);
   }
 
   decode(posted: PostedMessage): ToHost {
     if (Array.isArray(posted)) return unpackEvents(posted);
-    if ('kind' in posted) return posted;
     const [sent, registry] = this.#codec.decode(posted);
     const message = restoreText(sent as object) as ToHost;
     return message.kind === 'batch' ? { ...message, registry } : message;
   }
-}
-
-/** Maximum number of facts in a batch that is cloned. A join of a small cluster stays below it. */
-const clonedFactsMax = 128;
-
-/** To clone a few facts takes less time than V8 would spend on optimising msgpackr for them. */
-function hasFewFactsOnly({ checkpoint, registry, facts, notes, messages }: Batch): boolean {
-  if ((checkpoint ?? registry) !== undefined || notes.length + messages.length > 0) return false;
-  return facts.length > 0 && facts.length <= clonedFactsMax;
 }

@@ -134,15 +134,13 @@ describe("the codec of the engine's thread", () => {
     .map((bytes) => decodeText(bytes, 0, bytes.length));
   const examples: [string][] = [['caf\udce9'], [`\ufeff${'a'.repeat(70)}`]];
 
-  const [fact] = batch.facts;
   const event = { time: 1, name: 'e', payload: Uint8Array.of(1), coalesce: false, at: 1 };
   const messages = [{ facts: 0, message: { kind: 'user-event', event } }] as const;
 
   it.each<[string, boolean, Partial<Batch>]>([
-    ['a few facts', false, {}],
+    ['facts', true, {}],
     ['user events', false, { facts: [], messages }],
     ['only answers', true, { facts: [] }],
-    ['many facts', true, { facts: Array(129).fill(fact) }],
     ['facts and messages', true, { messages }],
     ['facts and notes', true, { notes: batch.notes }],
     ['a checkpoint', true, { checkpoint: batch.checkpoint }],
