@@ -2,6 +2,7 @@
 
 import { sameTags } from '../journal/same-member.ts';
 import { sameAddress } from '../model/address.ts';
+import { BoundedMap } from '../model/bounded-map.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { MemberEvent } from './member-events.ts';
 
@@ -27,7 +28,7 @@ interface Burst {
 
 export class MemberCoalescer {
   readonly #bursts = new Map<string, Burst>();
-  readonly #emitted = new Map<string, MemberEventKind>();
+  readonly #emitted = new BoundedMap<string, MemberEventKind>(emittedMembersMax);
 
   get size(): number {
     return this.#bursts.size;
@@ -58,20 +59,12 @@ export class MemberCoalescer {
     const departures = effects.flatMap((effect) => effect.slice(0, -1));
     const groups = new Map<MemberEventKind, Buffered[]>();
     for (const buffered of [...departures, ...effects.flatMap((effect) => effect.slice(-1))]) {
-      this.#remember(buffered);
+      this.#emitted.set(buffered.member.name, buffered.kind);
       const group = groups.get(buffered.kind);
       if (group === undefined) groups.set(buffered.kind, [buffered]);
       else group.push(buffered);
     }
     return [...groups].map(([kind, group]) => eventOf(kind, group));
-  }
-
-  #remember({ kind, member: { name } }: Buffered): void {
-    this.#emitted.delete(name);
-    this.#emitted.set(name, kind);
-    const [oldest] = this.#emitted.keys();
-    if (this.#emitted.size > emittedMembersMax && oldest !== undefined)
-      this.#emitted.delete(oldest);
   }
 }
 
