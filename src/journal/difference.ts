@@ -3,10 +3,12 @@
  * module compares the known members with a checkpoint, and records the differences as ordinary `Fact`s.
  */
 
+import { sameAddress } from '../model/address.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Cause, Fact, NodeDescription } from '../model/fact.ts';
 import type { Member, MemberState, NodeState } from '../model/member.ts';
+import { isLive, lifecycleStateOf } from '../model/status-change.ts';
 import { sameDescription, sameTags } from './same-member.ts';
 
 /**
@@ -14,8 +16,9 @@ import { sameDescription, sameTags } from './same-member.ts';
  * cause `checkpoint`.
  *
  * Changes that left no trace in the records, such as a refuted suspicion, are not reconstructed. If a new member has
- * already left or failed, the result includes both the join and the departure. Times come from the member records where
- * possible, and otherwise from `at`. The names of suspecting nodes are unknown, so those fields are empty.
+ * already left or failed, the result includes both the join and the departure. As in the engine, a member departs before
+ * it changes its address or is removed. Times come from the member records where possible, and otherwise from `at`. The
+ * names of suspecting nodes are unknown, so those fields are empty.
  */
 export function factsBetween(
   known: ReadonlyMap<string, Member>,
@@ -30,7 +33,7 @@ export function factsBetween(
     if (before !== now) addChange(new NodeFacts(now.name, before, facts), before, now, at);
   }
   for (const before of known.values()) {
-    if (!seen.has(before.name)) addRemoval(new NodeFacts(before.name, before, facts), at);
+    if (!seen.has(before.name)) addRemoval(new NodeFacts(before.name, before, facts), before, at);
   }
   return facts;
 }
@@ -72,7 +75,13 @@ class NodeFacts {
 }
 
 function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at: number): void {
-  const hasJoined = hasMemberJoined(before, now);
+  const hasMoved =
+    before !== undefined &&
+    isLive(lifecycleStateOf(before)) &&
+    isListed(now) &&
+    !sameAddress(before, now);
+  if (hasMoved) addEndOfOldProcess(facts, before, now.nodeStateSince);
+  const hasJoined = hasMoved || hasMemberJoined(before, now);
   if (hasJoined || hasNodeJoined(before, now)) {
     facts.add({ kind: 'node-joined', at: now.nodeStateSince, ...descriptionOf(now) });
   } else {
@@ -206,9 +215,22 @@ function addMemberState(facts: NodeFacts, now: Member, at: number): void {
   }
 }
 
-function addRemoval(facts: NodeFacts, at: number): void {
+/** Adds the end of the process at a member's old address. */
+function addEndOfOldProcess(facts: NodeFacts, before: Member, at: number): void {
+  const { incarnation, statusTime } = before;
+  if (before.memberState === 'leaving') {
+    facts.add({ kind: 'node-left', at, incarnation });
+    facts.add({ kind: 'member-left', at, statusTime, forced: false });
+  } else {
+    facts.add({ kind: 'node-failed', at, incarnation, from: '' });
+    facts.add({ kind: 'member-failed', at });
+  }
+}
+
+function addRemoval(facts: NodeFacts, { nodeState, incarnation }: Member, at: number): void {
+  if (isUp(nodeState)) facts.add({ kind: 'node-left', at, incarnation });
   addReaped(facts, at);
-  if (facts.nodeState !== 'unknown') facts.add({ kind: 'node-forgotten', at });
+  if (nodeState !== 'unknown') facts.add({ kind: 'node-forgotten', at });
 }
 
 function addReaped(facts: NodeFacts, at: number): void {
@@ -217,6 +239,13 @@ function addReaped(facts: NodeFacts, at: number): void {
       return;
     case 'alive':
     case 'leaving':
+      // A prune is a forced leave, so the member has left first.
+      facts.add({
+        kind: 'member-left',
+        at,
+        statusTime: facts.member?.statusTime ?? 0,
+        forced: false,
+      });
       return facts.add({ kind: 'member-reaped', at, reason: 'prune' });
     case 'left':
       return facts.add({ kind: 'member-reaped', at, reason: 'tombstone-timeout' });

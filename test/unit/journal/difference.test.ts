@@ -139,9 +139,30 @@ describe('after a gap', () => {
       { kind: 'member-reaped', reason: 'tombstone-timeout' },
     ]);
     expect(gone(arrival())).toMatchObject([
+      { kind: 'node-left' },
+      { kind: 'member-left' },
       { kind: 'member-reaped', reason: 'prune' },
       { kind: 'node-forgotten' },
     ]);
+  });
+
+  it('a pruned member has left first, also if SWIM still knows it', () => {
+    const pruned = fact({ kind: 'member-reaped', at: 7, reason: 'prune' });
+    expect(kinds(story(arrival(), [...failed, forced, pruned]))).toEqual([
+      'node-failed',
+      'member-left',
+      'member-reaped',
+    ]);
+  });
+
+  it('a member at another address has departed from the old one, and joined again', () => {
+    const address = { ip: '10.9.9.9', port: 7946 };
+    const moved = [fact({ kind: 'node-joined', at: 8, ...claim(2), address }), ...back.slice(1)];
+    const joined = ['node-joined', 'member-joined'];
+    expect(kinds(story(arrival(), [...failed, ...moved]))).toEqual([...kinds(failed), ...joined]);
+    expect(kinds(story([...arrival(), ...left.slice(0, 1)], [...left.slice(1), ...moved]))).toEqual(
+      ['node-left', 'member-left', ...joined],
+    );
   });
 
   it('nothing is reported for a member that did not change', () => {

@@ -163,7 +163,12 @@ describe('a checkpoint', () => {
     const heard = listen(view);
     const members = fold(...arrival('stays'), ...arrival('new'), ...arrival(), ...failure);
     view.reset({ members: [...members.values()] }, 9);
-    expect(heard).toEqual(['member-join new', 'member-failed web', 'member-reap gone']);
+    expect(heard).toEqual([
+      'member-join new',
+      'member-failed web',
+      'member-leave gone',
+      'member-reap gone',
+    ]);
     expect(new Map(view.members)).toEqual(members);
   });
 
@@ -190,7 +195,14 @@ describe('a checkpoint', () => {
     });
     const heard = listen(view);
     view.apply([...arrival('a'), ...arrival('b')]);
-    expect(heard).toEqual(['member-join a', 'member-join b', 'member-reap a', 'member-reap b']);
+    expect(heard).toEqual([
+      'member-join a',
+      'member-join b',
+      'member-leave a',
+      'member-reap a',
+      'member-leave b',
+      'member-reap b',
+    ]);
   });
 });
 

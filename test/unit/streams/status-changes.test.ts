@@ -97,7 +97,8 @@ describe('status$', () => {
     expect(heard).toEqual([
       'web: alive → suspect (checkpoint)',
       'new: none → alive (checkpoint)',
-      'gone: alive → none (checkpoint)',
+      'gone: alive → left (checkpoint)',
+      'gone: left → none (checkpoint)',
     ]);
   });
 
