@@ -8,6 +8,7 @@ import { processNow } from '../../system/process-now.ts';
 import { Semaphore } from '../../system/semaphore.ts';
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { Member } from '../../model/member.ts';
+import { isLive } from '../../model/status-change.ts';
 import { joinable } from '../../node/joining/address-resolver.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { coalesceEvents, coalesceMembers } from '../../streams/coalesce.ts';
@@ -27,7 +28,7 @@ export interface NodeBackendOptions {
   shutdown?(this: void): void;
   /** Returns the configured event handlers, keyed by event. The command `stats` reports them. */
   eventHandlers?(): ReadonlyMap<string, string>;
-  /** Whether the first event subscriber gets an initial join event that lists all alive members. Default false. */
+  /** Whether the first event subscriber gets an initial join event that lists all present members. Default false. */
   readonly presentFirst?: boolean;
 }
 
@@ -180,13 +181,14 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * Builds one join event for the members that are already alive. These members joined at start-up, before any client
+ * Builds one join event for the members that are already present. These members joined at start-up, before any client
  * could subscribe. Serf's agent also sends a join event for such members.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
-  const alive = [...members.values()].filter(({ status }) => status === 'alive');
+  // A member that refutes a suspicion, or withdraws its leave, causes no join later.
+  const present = [...members.values()].filter(({ status }) => isLive(status));
   const cause = { kind: 'command', command: 'create' } as const;
-  return { kind: 'member-join', at: processNow(), members: alive, cause };
+  return { kind: 'member-join', at: processNow(), members: present, cause };
 }
 
 /**
