@@ -5,7 +5,8 @@ import type { Subscribable } from 'xstate';
 import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
-import { restored } from './restored.ts';
+import { restored, withRestoredContext } from './restored.ts';
+import { storedMember } from './stored-member.ts';
 
 /** The parts of a node that `followMember` needs. The result of `createNode` has all of them. */
 export interface FollowedNode {
@@ -18,7 +19,7 @@ export interface FollowedNode {
 export interface FollowedMemberContext {
   /** The current record of the member; `undefined` in the state `none`. */
   readonly member: Member | undefined;
-  /** The change that led to the current state, with its cause. `undefined` until the first change. */
+  /** The change that led to the current state, with its cause. `undefined` if the actor did not see that change. */
   readonly change: StatusChange | undefined;
 }
 
@@ -93,7 +94,7 @@ const configured = setup({
  * ```
  */
 export function followMember(node: FollowedNode, name: string) {
-  return configured
+  const machine = configured
     .createMachine({
       id: 'member',
       initial: 'none',
@@ -156,6 +157,10 @@ export function followMember(node: FollowedNode, name: string) {
       },
     })
     .provide({ actors: { news: newsOf(node, name) } });
+  return withRestoredContext(machine, ({ member, change }) => ({
+    member: member && storedMember(member),
+    change: change && { ...change, member: storedMember(change.member) },
+  }));
 }
 
 function is(state: LifecycleState) {
@@ -176,8 +181,12 @@ function remembered(
       return { member: change.to === 'none' ? undefined : change.member, change };
     }
     case 'updated':
-    case 'found':
       return { ...context, member: event.member };
+    case 'found': {
+      // The actor has missed the change that led to another state.
+      const isLast = context.change?.to === lifecycleStateOf(event.member);
+      return { member: event.member, change: isLast ? context.change : undefined };
+    }
     case 'closed':
       return context;
     default:

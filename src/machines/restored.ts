@@ -1,6 +1,6 @@
-/** Tells a machine that it was restored from a persisted snapshot. XState restarts actors then, but no timers. */
+/** What a machine needs to go on from a persisted snapshot. XState restarts actors then, but no timers. */
 
-import type { ActorLogic, EventObject, Snapshot } from 'xstate';
+import type { ActorLogic, AnyStateMachine, ContextFrom, EventObject, Snapshot } from 'xstate';
 
 type RestoredSnapshot = Snapshot<null> & { readonly isRestored?: true };
 
@@ -19,3 +19,24 @@ export const restored: RestoredLogic = {
   transition: (snapshot, { type }) =>
     type === 'restored' ? { status: 'done', output: null, error: undefined } : snapshot,
 };
+
+/**
+ * Makes `machine` convert the context of a persisted snapshot, before any subscriber sees it. An action would be too
+ * late, because XState emits the restored snapshot first. Returns the same machine.
+ */
+export function withRestoredContext<Machine extends AnyStateMachine>(
+  machine: Machine,
+  convert: (context: ContextFrom<Machine>) => ContextFrom<Machine>,
+): Machine {
+  const restore = machine.restoreSnapshot.bind(machine);
+  const provide = machine.provide.bind(machine);
+  machine.restoreSnapshot = (snapshot, scope) => {
+    const { context } = snapshot as typeof snapshot & { context: ContextFrom<Machine> };
+    const converted = { ...snapshot, context: convert(context) };
+    return restore(converted, scope);
+  };
+  // `provide` builds a new machine from the configuration alone.
+  machine.provide = (implementations) =>
+    withRestoredContext(provide(implementations) as Machine, convert);
+  return machine;
+}

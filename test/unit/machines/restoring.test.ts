@@ -111,6 +111,34 @@ describe('a restored follower of a member', () => {
     view.close();
     expect(actor.getSnapshot().value).toBe('closed');
   });
+
+  it('has typed members in every snapshot, however often it passes through JSON', () => {
+    const view = new MemberView();
+    view.apply(arrival());
+    const machine = followMember(view, 'web').provide({});
+    let actor = createActor(machine).start();
+    view.apply([fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' })]);
+    const { tags, meta } = claim(1);
+    const seen: unknown[] = [];
+    for (let round = 0; round < 2; round += 1) {
+      actor = createActor(machine, { snapshot: stored(actor) });
+      actor.subscribe(({ context }) => seen.push(context.member, context.change?.member));
+      actor.start();
+    }
+    expect(seen.length).toBeGreaterThanOrEqual(4);
+    for (const member of seen) expect(member).toMatchObject({ tags, meta });
+  });
+
+  it('forgets a change that did not lead to the current state', () => {
+    const view = new MemberView();
+    view.apply(arrival());
+    const first = createActor(followMember(view, 'web')).start();
+    view.apply([fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' })]);
+    const snapshot = stored(first);
+    view.apply([fact({ kind: 'node-refuted', at: 3, ...claim(2) })]);
+    const actor = createActor(followMember(view, 'web'), { snapshot }).start();
+    expect(actor.getSnapshot().context.change).toBeUndefined();
+  });
 });
 
 describe('a machine that only reacts to events', () => {
