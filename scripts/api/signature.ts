@@ -1,4 +1,4 @@
-/** Prints a declaration as a user of the package sees it: without bodies, private members and `@internal` ones. */
+/** Prints a declaration as a user of the package sees it: without bodies, private members and hidden ones. */
 
 import type { ESTree } from 'rolldown/utils';
 import { withoutExport } from './declarations.ts';
@@ -112,8 +112,9 @@ function block(
   return members.length === 0 ? `${head}{}` : `${head}{\n${members.join('')}}`;
 }
 
+/** `@hidden` keeps a member in the package's types, whereas the compiler strips an `@internal` one from them. */
 function isInternal(module: SourceModule, member: ESTree.Node): boolean {
-  return commentAbove(module, member).includes('@internal');
+  return /@internal|@hidden/.test(commentAbove(module, member));
 }
 
 /** The doc comment that ends on the line above a node. A blank line separates the first comment of a file. */

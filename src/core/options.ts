@@ -136,8 +136,10 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits, OptionNam
   /** Whether the node ignores old user events when it rejoins through a member that pings it. */
   readonly rejoinIgnoresOld?: boolean;
   /**
-   * Whether a member fails without a verification, and a leave intent is refuted without a delay, as in Serf. Tests
-   * set this field to compare an engine with Serf's rules message by message.
+   * Makes the engine follow Serf's plain rules: no verification of a failure, no tombstones, no check of a rival's
+   * address, and no delay before it refutes a leave intent. No node runs so. Tests set it to compare with Serf.
+   *
+   * @hidden
    */
   readonly actsAtOnce?: boolean;
 }
