@@ -31,7 +31,7 @@ const roundsMax = 4;
 
 function hearAll(node: Harness, { said }: Lives): void {
   for (let round = 0; round < roundsMax; round += 1) {
-    const outputs = said.flatMap(({ message }) => node.hear('w', message));
+    const outputs = said.flatMap(({ message }) => node.hearAndVerify('w', message));
     if (!outputs.some(({ kind }) => kind === 'fact')) return;
   }
   throw new Error(`the same messages are still news after ${roundsMax} rounds`);
@@ -52,7 +52,7 @@ it('the same messages give the same members, in any order and with any repeats',
     fc.property(histories, ({ told, heard }) => {
       for (const order of heard) {
         const node = new Harness();
-        for (const each of order) if (each !== undefined) node.hear('w', each.message);
+        for (const each of order) if (each !== undefined) node.hearAndVerify('w', each.message);
         hearAll(node, told);
         expect(seenBy(node)).toEqual(told.ends);
       }

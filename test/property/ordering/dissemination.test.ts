@@ -17,9 +17,9 @@ it('a node forwards a message about a member only if the message is news, so gos
       fc.pre(known !== said || knownAt !== saidAt);
       const node = new Harness();
       node.hear('w', alive('w'), alive('x', knownAt));
-      if (known !== 'alive') node.hear('w', claimOf(known, knownAt));
+      if (known !== 'alive') node.hearAndVerify('w', claimOf(known, knownAt));
       node.clear();
-      node.hear('w', claimOf(said, saidAt));
+      node.hearAndVerify('w', claimOf(said, saidAt));
       node.advance(soonMs);
       const isPassedOn = node
         .sentOf(said)

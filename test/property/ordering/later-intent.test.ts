@@ -129,7 +129,7 @@ it('only a later leave intent turns a failed member into one that has left', () 
       node.hear('w', alive('x'));
       for (const intent of before) hear(node, intent);
       const isLeaving = node.member('x')?.memberState === 'leaving';
-      node.hear('w', { kind: 'dead', incarnation: 1, node: 'x', from: 'w' });
+      node.hearAndVerify('w', { kind: 'dead', incarnation: 1, node: 'x', from: 'w' });
       for (const intent of after) hear(node, intent);
       const all = [...before, ...after];
       const isDeclaredLeft = after.some(({ kind }, index) => {

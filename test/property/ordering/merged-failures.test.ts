@@ -14,7 +14,7 @@ const some = fc.array(fc.nat(), { maxLength: 20 });
 function hear(node: Harness, { said }: Lives, indexes: readonly number[]): void {
   for (const index of indexes) {
     const each = said[index % said.length];
-    if (each !== undefined) node.hear('w', each.message);
+    if (each !== undefined) node.hearAndVerify('w', each.message);
   }
 }
 

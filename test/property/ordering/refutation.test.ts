@@ -26,8 +26,8 @@ describe('when a message contradicts the known state of a node', () => {
       fc.property(pairs, (pair) => {
         const node = new Harness();
         node.hear('w', alive('x', pair.knownAt));
-        if (pair.known !== 'alive') node.hear('w', claimOf(pair.known, pair.knownAt));
-        const outputs = node.hear('v', claimOf(pair.said, pair.saidAt));
+        if (pair.known !== 'alive') node.hearAndVerify('w', claimOf(pair.known, pair.knownAt));
+        const outputs = node.hearAndVerify('v', claimOf(pair.said, pair.saidAt));
         const isTold = outputs.some(({ kind }) => kind === 'fact');
         const { nodeState, incarnation: at } = node.member('x') ?? {};
         expect({ nodeState, at, isTold }).toEqual(outcomeOf(pair));
@@ -73,9 +73,12 @@ const accusation: fc.Arbitrary<Accusation> = fc.oneof(
   fc.record({ kind: fc.constant('leave-intent' as const), time: fc.integer({ min: 0, max: 9 }) }),
 );
 
+/** A node waits for one probe timeout before it refutes a leave intent. */
+const refutationDelayMs = 500;
+
 function accuse(node: Harness, said: Accusation): void {
   if (said.kind === 'leave-intent') node.hearSerf('w', { ...said, node: 'x', prune: false });
-  else node.hear('w', { ...said, node: 'x' });
+  else node.hearAndVerify('w', { ...said, node: 'x' });
 }
 
 /** Whether what a node says of itself is newer than an accusation. */
@@ -97,6 +100,7 @@ describe('a running node, whatever it is accused of,', () => {
         for (const said of accusations.slice(0, first)) accuse(accused, said);
         for (const said of accusations) accuse(other, said);
         for (const said of accusations) accuse(accused, said);
+        accused.advance(refutationDelayMs);
         merge(accused, other);
         merge(other, accused);
         const own = accused.member('x');
@@ -115,10 +119,11 @@ describe('a running node, whatever it is accused of,', () => {
         (accusations, hasMemory) => {
           const [first, other] = [new Harness(self), new Harness()];
           for (const said of accusations) accuse(first, said);
+          first.advance(refutationDelayMs);
           merge(other, first);
           const { incarnation: last = 0 } = first.member('x') ?? {};
           // Nobody but the dead process could have answered this one.
-          other.hear('w', { kind: 'dead', node: 'x', incarnation: last, from: 'w' });
+          other.hearAndVerify('w', { kind: 'dead', node: 'x', incarnation: last, from: 'w' });
           const resume = first.engine.checkpoint();
           const second = new Harness({ ...self, ...(hasMemory ? { resume } : {}) });
           if (!hasMemory) merge(second, other);

@@ -27,11 +27,14 @@ const changes = {
     node.hear('n', { ...capable('n2', epoch, 2), meta: codec.encodeTags(tags) });
   },
   failure(node: Harness): void {
-    node.hear('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n4' });
+    node.hearAndVerify('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n4' });
   },
 };
 
-/** The bytes of the messages by which a member passes a change on. Digests are sent anyway, so they do not count. */
+/**
+ * The bytes of the packets by which a member verifies a change and passes it on. Digests are sent anyway, so they do not
+ * count.
+ */
 export function changeBytes(change: keyof typeof changes, members: number): number {
   const node = new Harness({ probeIntervalMs: 1e9, membersMax: members + 1 });
   const nodes = Array.from({ length: members - 1 }, (_, index) => ({

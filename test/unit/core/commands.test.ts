@@ -76,7 +76,7 @@ describe('a forced leave', () => {
   it('of a failed member marks it as left, and is gossiped', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
-    node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
     const id = node.command({ kind: 'force-leave', name: 'b', prune: false });
     expect(node.member('b')?.status).toBe('left');
     node.advance(5000);
@@ -94,7 +94,7 @@ describe('a forced leave', () => {
   it('that could not be gossiped often enough reports that, and stays in effect', () => {
     const node = new Harness({ gossipNodes: 0, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
-    node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
     const id = node.command({ kind: 'force-leave', name: 'b', prune: false });
     node.advance(5001);
     const result = node.result(id);
@@ -140,6 +140,8 @@ describe('a name conflict about this node', () => {
   function vote(mine: number, theirs: number): Harness {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'), rival);
+    // The rival answers the check of its address, so the conflict is real.
+    node.endStreamPing('ack');
     node.advance(1000);
     const [query] = node.sentSerf('query');
     if (query === undefined) throw new Error('no vote was called');
@@ -182,6 +184,8 @@ describe('a name conflict about this node', () => {
     const node = vote(2, 1);
     // The others have been silent since.
     node.hear('b', alive('b', 9), alive('c', 9), rival);
+    // The rival answers the check of its address, so the conflict is real.
+    node.endStreamPing('ack');
     node.advance(1_000);
     expect(new Set(node.sentSerf('query').map(({ id }) => id)).size).toBe(2);
   });

@@ -56,8 +56,6 @@ export class Harness {
       pushPullIntervalMs: 0,
       // They dial on their own: tests of them turn them on.
       tethers: false,
-      // One engine has no peers that could answer a verification. The tests of verifications turn this off.
-      actsAtOnce: true,
       name: 'a',
       advertise: addressOf('a'),
       tags: new Map(),
@@ -80,6 +78,30 @@ export class Harness {
   /** Hands in one packet. */
   hear(from: string, ...messages: PacketMessage[]): readonly Output[] {
     return this.input({ kind: 'packet', from: addressOf(from), messages });
+  }
+
+  /**
+   * Like {@link hear} for one message, where a member that is declared dead really is. If the engine verifies the
+   * death, the member's port refuses the connection, and time passes until the ack is overdue.
+   */
+  hearAndVerify(from: string, message: PacketMessage): readonly Output[] {
+    const start = this.outputs.length;
+    const isDialled = this.hear(from, message).some(({ kind }) => kind === 'exchange');
+    if (message.kind === 'dead' && isDialled) {
+      this.endStreamPing('refused');
+      const hasFailed = (): boolean =>
+        this.outputs
+          .slice(start)
+          .some(
+            (output) =>
+              output.kind === 'fact' &&
+              output.fact.kind === 'node-failed' &&
+              output.fact.name === message.node,
+          );
+      this.advance(profiles.lan.probeIntervalMs, hasFailed);
+      if (!hasFailed()) throw new Error(`${message.node} has not failed`);
+    }
+    return this.outputs.slice(start);
   }
 
   hearSerf(from: string, ...messages: SerfMessage[]): readonly Output[] {

@@ -243,7 +243,7 @@ describe('members', () => {
 
   it('that fail keep their services, for their return', () => {
     const node = taken();
-    node.hear('c', { kind: 'dead', incarnation: 1, node: 'b', from: 'c' });
+    node.hearAndVerify('c', { kind: 'dead', incarnation: 1, node: 'b', from: 'c' });
     expect(known(node, 'b')).toEqual({ web: 'one' });
     expect(viewOf(node).stats().peers).toBe(0);
     node.hear('b', capable('b', epoch, 2));

@@ -116,7 +116,7 @@ describe('a node that catches up', () => {
     expect(refusing.isDone()).toBe(true);
 
     const failing = waiting('b');
-    failing.node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    failing.node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
     failing.node.advance(200);
     expect(failing.isDone()).toBe(true);
 

@@ -1,4 +1,4 @@
-/** Go's tests of probing, local health and suspicion timers, beyond what probing.test.ts asserts. */
+/** Go's tests of probing, local health and suspicion timers, beyond what prober.test.ts asserts. */
 
 import { describe, expect, it } from 'vitest';
 import type { EngineOptions } from '../../../../src/core/options.ts';
@@ -22,9 +22,18 @@ const ping = (changes: Partial<Ping> = {}): Ping => ({
   ...changes,
 });
 
-/** A node of a cluster, with a suspicion of `b` by itself that it has raised before it probes anyone. */
+/**
+ * A node of a cluster, with a suspicion of `b` by itself that it has raised before it probes anyone. It follows Serf's
+ * plain rules, because these tests compare the moment of the failure with Go's.
+ */
 function suspecting(nodes: number, changes: Partial<EngineOptions>): Harness {
-  const node = new Harness({ gossipNodes: 0, indirectChecks: 0, streamProbes: false, ...changes });
+  const node = new Harness({
+    actsAtOnce: true,
+    gossipNodes: 0,
+    indirectChecks: 0,
+    streamProbes: false,
+    ...changes,
+  });
   node.hear('b', ...names.slice(0, nodes - 1).map((name) => alive(name)));
   node.hear('b', suspect('b', 'a'));
   return node;

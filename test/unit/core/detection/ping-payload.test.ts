@@ -156,7 +156,7 @@ describe('a node that probes', () => {
     const node = probing({ reconnectTimeoutMs: 1_000, reapIntervalMs: 500 });
     answer(node, payloadOf(place));
     expect(node.engine.coordinates.has('b')).toBe(true);
-    node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
     expect(node.engine.coordinates.has('b')).toBe(true);
     node.advance(2_000);
     expect(node.facts('member-reaped')).toHaveLength(1);
@@ -167,7 +167,7 @@ describe('a node that probes', () => {
     const node = probing();
     answer(node, payloadOf(place));
     nextPing(node);
-    node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
+    node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
     node.command({ kind: 'force-leave', name: 'b', prune: true });
     expect(node.facts('member-reaped')).toHaveLength(1);
     expect([...node.engine.coordinates.keys()]).toEqual(['a']);

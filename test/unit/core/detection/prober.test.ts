@@ -205,7 +205,8 @@ describe('a ping', () => {
   it('of a node that counts as dead is answered with that too, which it may refute', () => {
     const node = new Harness();
     const dead = { kind: 'dead', incarnation: 1, node: 'b', from: 'c' } as const;
-    node.hear('b', alive('b'), dead);
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead);
     node.clear();
     const { ip, port } = addressOf('b');
     const source = { sourceAddress: ipToBytes(ip), sourcePort: port, sourceNode: 'b' };

@@ -7,7 +7,7 @@ import { Harness, addressOf, alive } from '../harness.ts';
 
 /** A node that has measured a round trip of 300 ms to `b`. */
 function distant(): Harness {
-  const node = new Harness({ actsAtOnce: false, probeIntervalMs: 1_000 });
+  const node = new Harness({ probeIntervalMs: 1_000 });
   node.hear('b', alive('b'));
   node.advance(1_000, () => node.sentOf('ping').length > 0);
   node.advance(300);

@@ -9,7 +9,7 @@ const suspect = (from: string) => ({ kind: 'suspect', node: 'b', incarnation: 1,
 const shortestMs = 4_000;
 
 function knowing(names: readonly string[] = ['b', 'c', 'd', 'e']): Harness {
-  const node = new Harness({ actsAtOnce: false, streamProbes: false });
+  const node = new Harness({ streamProbes: false });
   node.hear('c', ...names.map((name) => alive(name)));
   node.clear();
   return node;

@@ -51,7 +51,7 @@ it('keeps gossiping newer messages, suspicions, deaths and leaves', () => {
   const before = stateOf(afterJoins(100));
   node.hear('n', alive('n1', 2));
   node.hear('n', { kind: 'suspect', incarnation: 1, node: 'n2', from: 'n9' });
-  node.hear('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n9' });
+  node.hearAndVerify('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n9' });
   node.hearSerf('n', { kind: 'join-intent', time: 6, node: 'n4' });
   node.hearSerf('n', { kind: 'leave-intent', time: 6, node: 'n5', prune: false });
   node.advance(100);

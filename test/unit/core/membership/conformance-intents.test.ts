@@ -1,4 +1,4 @@
-/** Go's tests of Serf's members, intents and push/pull state, beyond what intents.test.ts asserts. */
+/** Go's tests of Serf's members, intents and push/pull state, beyond what members.test.ts asserts. */
 
 import { describe, expect, it } from 'vitest';
 import { RecentIntents } from '../../../../src/core/membership/recent-intents.ts';
@@ -22,7 +22,7 @@ function knowing(): Harness {
 
 /** Whether an intent about `b` was kept for the time after the member is forgotten. */
 function isKept(node: Harness): boolean {
-  node.hear('c', dead('b'));
+  node.hearAndVerify('c', dead('b'));
   node.command({ kind: 'force-leave', name: 'b', prune: true });
   node.hear('b', alive('b', 2));
   return node.member('b')?.statusTime !== 0;
@@ -197,7 +197,9 @@ describe('a member', () => {
   it('that failed on the same IP as this node is called on at its own port', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
     const address = Uint8Array.of(127, 0, 0, 1);
-    node.hear('b', alive('b', 1, { address, port: 9000 }), dead('b'));
+    node.hear('b', alive('b', 1, { address, port: 9000 }));
+    node.hearAndVerify('b', dead('b'));
+    node.clear();
     node.advance(31_000);
     expect(node.exchanges().map(({ to }) => to)).toEqual([{ ...addressOf('a'), port: 9000 }]);
   });
@@ -206,7 +208,8 @@ describe('a member', () => {
   // Go: TestSerf_Reap, TestRemoveOldMember
   it('that is reaped is gone alone', () => {
     const node = new Harness({ reconnectTimeoutMs: 5000, reapIntervalMs: 1000 });
-    node.hear('b', alive('b'), alive('c'), alive('d'), dead('b'));
+    node.hear('b', alive('b'), alive('c'), alive('d'));
+    node.hearAndVerify('b', dead('b'));
     node.now += 4000;
     node.hear('d', dead('c'));
     node.advance(3000, () => node.facts('member-reaped').length > 0);

@@ -1,4 +1,4 @@
-/** What Go's state_test of memberlist says of alive, suspect and dead claims, beyond node-rules. */
+/** What Go's state_test of memberlist says of alive, suspect and dead claims, beyond nodes.test.ts. */
 
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/address.ts';
@@ -55,7 +55,13 @@ describe('a suspicion', () => {
   // TestMemberList_SuspectNode
   // Go: TestMemberList_SuspectNode
   it('and its timeout each change the state, and each message replaces the last in the broadcast queue', () => {
-    const node = new Harness({ suspicionMult: 1, indirectChecks: 0, streamProbes: false });
+    // Go's test expects the failure at the timeout itself, without a verification.
+    const node = new Harness({
+      actsAtOnce: true,
+      suspicionMult: 1,
+      indirectChecks: 0,
+      streamProbes: false,
+    });
     node.hear('b', alive('b'), alive('c'));
     quiet(node);
     const start = node.now;
@@ -106,11 +112,11 @@ describe('a death', () => {
   it('is gossiped once and changes the state, and a repeat is ignored', () => {
     const node = settled('b', 'c');
     node.now += 3_600_000;
-    node.hear('c', dead('b'));
+    node.hearAndVerify('c', dead('b'));
     expect(node.member('b')).toMatchObject({ nodeState: 'failed', nodeStateSince: node.now });
     expect(node.facts('member-failed')).toHaveLength(1);
     quiet(node);
-    node.hear('c', dead('b', 2));
+    node.hearAndVerify('c', dead('b', 2));
     expect(node.facts('member-failed')).toHaveLength(0);
     expect(node.engine.stats().nodeQueue).toBe(0);
   });
@@ -134,9 +140,11 @@ describe('a death', () => {
   it('is remembered by SWIM as long as gossip goes to the dead; a leave as well', () => {
     const node = new Harness({ gossipToTheDeadMs: 15_000 });
     node.hear('b', ...['b', 'c', 'd', 'e', 'f'].map((name) => alive(name)));
-    node.hear('b', dead('b'), dead('c', 1, 'c'));
+    node.hearAndVerify('b', dead('b'));
+    node.hear('b', dead('c', 1, 'c'));
     probeFor(node, 10_000);
-    node.hear('b', dead('d'), dead('e', 1, 'e'));
+    node.hearAndVerify('b', dead('d'));
+    node.hear('b', dead('e', 1, 'e'));
     const states = () => ['b', 'c', 'd', 'e'].map((name) => node.member(name)?.nodeState);
     expect(states()).toEqual(['failed', 'left', 'failed', 'left']);
     probeFor(node, 10_000);
@@ -272,7 +280,8 @@ describe('gossip', () => {
   it('goes to who died 20 ms ago, and not to who died 200 ms ago, when 100 ms are the limit', () => {
     const told = (agoMs: number): boolean => {
       const node = new Harness({ gossipToTheDeadMs: 100, gossipIntervalMs: 10 });
-      node.hear('b', alive('b'), dead('b'));
+      node.hear('b', alive('b'));
+      node.hearAndVerify('b', dead('b'));
       node.now += agoMs;
       node.hear('c', alive('c'));
       node.clear();

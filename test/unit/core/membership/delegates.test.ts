@@ -135,11 +135,13 @@ describe('the reconnect timeout of one member', () => {
   // Go: TestSerf_perNodeReconnectTimeout
   it('takes the place of the general one, until the member is back', () => {
     const node = new Harness({ reconnectTimeoutMs: 600_000 });
-    node.hear('b', alive('b'), dead);
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead);
     node.command({ kind: 'keep-gone', name: 'b', forMs: 20_000 });
     node.advance(40_000);
     expect(node.facts('member-reaped')).toMatchObject([{ name: 'b' }]);
-    node.hear('b', alive('b', 2), { ...dead, incarnation: 2 });
+    node.hear('b', alive('b', 2));
+    node.hearAndVerify('b', { ...dead, incarnation: 2 });
     node.advance(40_000);
     expect(node.facts('member-reaped')).toHaveLength(1);
   });
@@ -148,7 +150,7 @@ describe('the reconnect timeout of one member', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.command({ kind: 'keep-gone', name: 'b', forMs: 0 });
-    node.hear('b', dead);
+    node.hearAndVerify('b', dead);
     node.advance(40_000);
     expect(node.facts('member-reaped')).toHaveLength(0);
   });

@@ -87,7 +87,8 @@ describe('a leave intent', () => {
 
   it('about a failed member makes it left, with the age of its failure', () => {
     const node = new Harness();
-    node.hear('b', alive('b'), dead('b'));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b'));
     const failedAt = node.now;
     node.now += 1000;
     node.hearSerf('c', leave('b', 5));
@@ -108,12 +109,13 @@ describe('a leave intent', () => {
   it('about this node with the time of its join intent is refuted too', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('a', 30));
-    expect(node.member('a')?.statusTime).toBe(31);
-    node.hearSerf('c', leave('a', 31));
-    expect(node.member('a')?.statusTime).toBe(32);
-    node.hearSerf('c', leave('a', 31));
-    expect(node.member('a')?.statusTime).toBe(32);
+    const timeAfter = (time: number): number | undefined => {
+      node.hearSerf('c', leave('a', time));
+      // The refutation waits for one probe timeout.
+      node.advance(500);
+      return node.member('a')?.statusTime;
+    };
+    expect([timeAfter(30), timeAfter(31), timeAfter(31)]).toEqual([31, 32, 32]);
   });
 
   it('that a live member may have missed is sent to it again, until it objects', () => {
@@ -151,7 +153,9 @@ describe('a pruning intent', () => {
   // Go: TestSerf_forceLeaveLeft
   it('removes a failed and a left member at once', () => {
     const node = new Harness();
-    node.hear('b', alive('b'), alive('c'), dead('b'), dead('c'));
+    node.hear('b', alive('b'), alive('c'));
+    node.hearAndVerify('b', dead('b'));
+    node.hear('b', dead('c'));
     node.hearSerf('d', leave('c', 3));
     node.hearSerf('d', leave('b', 4, true));
     node.hearSerf('d', leave('c', 5, true));
@@ -167,7 +171,7 @@ describe('a pruning intent', () => {
     node.hear('b', alive('b'));
     node.hearSerf('d', leave('b', 4, true));
     expect(node.member('b')?.status).toBe('leaving');
-    node.hear('b', dead('b'));
+    node.hearAndVerify('b', dead('b'));
     expect(node.engine.stats().members).toBe(1);
     expect(node.facts('member-reaped')).toHaveLength(1);
   });
@@ -178,7 +182,7 @@ describe('a pruning intent', () => {
     node.hearSerf('d', leave('b', 4, true));
     node.hearSerf('b', join('b', 5));
     expect(node.member('b')?.status).toBe('alive');
-    node.hear('b', dead('b'));
+    node.hearAndVerify('b', dead('b'));
     expect(node.member('b')?.status).toBe('failed');
   });
 });
@@ -223,7 +227,8 @@ describe('the reaper', () => {
       tombstoneTimeoutMs: 120_000,
       reapIntervalMs: 15_000,
     });
-    node.hear('b', alive('b'), alive('c'), dead('b'));
+    node.hear('b', alive('b'), alive('c'));
+    node.hearAndVerify('b', dead('b'));
     node.hearSerf('c', leave('c', 3));
     node.hear('c', dead('c', 'c'));
     node.advance(59_000);
@@ -242,7 +247,9 @@ describe('the reaper', () => {
 describe('reconnecting', () => {
   it('offers a push/pull to a failed member that answers to its name, and never to one that left', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
-    node.hear('b', alive('b'), dead('b'));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b'));
+    node.clear();
     node.advance(31_000);
     expect(node.exchanges()).toMatchObject([
       { to: { ip: '127.0.0.2' }, request: { kind: 'ping', node: 'b' } },

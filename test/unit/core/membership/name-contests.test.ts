@@ -29,7 +29,7 @@ function acquainted(): Harness {
 /** One that has heard some time ago that `b` is dead. */
 function bereaved(): Harness {
   const node = acquainted();
-  node.hear('c', dead(3));
+  node.hearAndVerify('c', dead(3));
   node.advance(10);
   return node;
 }
@@ -87,7 +87,7 @@ describe('a claim from another address', () => {
     node.hear('c', elsewhere(4));
     node.advance(newsMs + 500);
     expect(node.member('b')).toMatchObject({ status: 'suspect', ip: '127.0.0.2' });
-    node.hear('c', dead(3));
+    node.hearAndVerify('c', dead(3));
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: newIp, incarnation: 4 });
   });
 
@@ -115,7 +115,7 @@ describe('a claim from another address', () => {
     node.advance(newsMs + 500);
     node.hear('b', alive('b', 4));
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: '127.0.0.2' });
-    node.hear('c', dead(4));
+    node.hearAndVerify('c', dead(4));
     expect(node.member('b')).toMatchObject({ status: 'failed', ip: '127.0.0.2' });
   });
 
@@ -123,8 +123,11 @@ describe('a claim from another address', () => {
     const node = acquainted();
     // Deaths are taken last of a packet.
     node.hear('c', elsewhere(4), dead(3));
+    node.endStreamPing('refused');
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: newIp });
-    expect(node.exchanges()).toEqual([]);
+    node.advance(newsMs);
+    // Only the verification of the death has dialled.
+    expect(node.exchanges()).toHaveLength(1);
   });
 
   it('is checked, however many claims came before it', () => {

@@ -71,7 +71,8 @@ describe('an alive claim', () => {
   // Go: TestMemberList_AliveNode_Conflict
   it('from another address is accepted after the reclaim time of a failed node', () => {
     const node = new Harness({ deadNodeReclaimMs: 10 });
-    node.hear('b', alive('b'), dead('b', 1));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b', 1));
     node.now += 11;
     node.hear('c', alive('b', 1, { address: ipToBytes('127.0.0.99') }));
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: '127.0.0.99' });
@@ -235,15 +236,18 @@ describe('a declaration of death', () => {
   // Go: TestMemberList_DeadNode_NoNode, TestMemberList_DeadNode_OldDead
   it('of an unknown node, or of an older incarnation, is ignored', () => {
     const node = new Harness();
-    node.hear('c', dead('b', 1));
+    node.hearAndVerify('c', dead('b', 1));
     expect(node.member('b')).toBeUndefined();
-    node.hear('b', alive('b', 10), dead('b', 1));
+    node.hear('b', alive('b', 10));
+    node.hearAndVerify('b', dead('b', 1));
     expect(node.member('b')?.status).toBe('alive');
   });
 
   it('makes the member failed, and is reported and forwarded once', () => {
     const node = new Harness();
-    node.hear('b', alive('b'), dead('b', 1), dead('b', 2));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b', 1));
+    node.hearAndVerify('b', dead('b', 2));
     expect(node.facts('member-failed')).toHaveLength(1);
     expect(node.member('b')).toMatchObject({ status: 'failed', incarnation: 1 });
   });
@@ -251,7 +255,9 @@ describe('a declaration of death', () => {
   // Go: TestMemberList_DeadNode_AliveReplay
   it('is not undone by an alive claim of the same incarnation', () => {
     const node = new Harness();
-    node.hear('b', alive('b', 10), dead('b', 10), alive('b', 10));
+    node.hear('b', alive('b', 10));
+    node.hearAndVerify('b', dead('b', 10));
+    node.hear('b', alive('b', 10));
     expect(node.member('b')?.status).toBe('failed');
   });
 
@@ -273,7 +279,8 @@ describe('a declaration of death', () => {
 describe('a node gone for long', () => {
   it('is forgotten by SWIM, remembered by Serf, and may then come back anywhere', () => {
     const node = new Harness({ gossipToTheDeadMs: 5000 });
-    node.hear('b', alive('b'), dead('b', 1));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b', 1));
     node.advance(20_000);
     expect(node.member('b')).toMatchObject({ nodeState: 'unknown', status: 'failed' });
     node.hear('b', alive('b', 1, { address: ipToBytes('127.0.0.99') }));
@@ -282,7 +289,8 @@ describe('a node gone for long', () => {
 
   it('hears gossip for a while, and then no more', () => {
     const node = new Harness({ gossipToTheDeadMs: 5000, probeIntervalMs: 100_000 });
-    node.hear('b', alive('b'), dead('b', 1));
+    node.hear('b', alive('b'));
+    node.hearAndVerify('b', dead('b', 1));
     node.advance(1000);
     expect(node.sent.some(({ to }) => to.ip === addressOf('b').ip)).toBe(true);
     node.advance(5000);
@@ -313,6 +321,6 @@ it('an outdated accusation gets no answer while the member is suspected anew, be
   const node = new Harness({ gossipAtOnce: false });
   node.hear('b', alive('b'), alive('m', 2), suspect('m', 2));
   node.clear();
-  node.hear('b', dead('m', 1));
+  node.hearAndVerify('b', dead('m', 1));
   expect(node.sentOf('alive')).toEqual([]);
 });

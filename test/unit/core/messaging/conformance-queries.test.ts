@@ -41,7 +41,7 @@ describe('asking', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'), alive('d'));
     node.hear('d', { kind: 'suspect', node: 'b', incarnation: 1, from: 'd' });
-    node.hear('d', { kind: 'dead', node: 'c', incarnation: 1, from: 'd' });
+    node.hearAndVerify('d', { kind: 'dead', node: 'c', incarnation: 1, from: 'd' });
     const id = node.command(query({ payload: bytes('') }));
     asked(node);
     node.command({ kind: 'end-query', command: id });
