@@ -23,9 +23,11 @@ function flawOf(state: string, { member, change }: FollowedMemberContext): strin
   return undefined;
 }
 
+const types = {} as { context: { line: string; flaw: string | undefined } };
+
 function machineOf(node: FollowedNode, name: string) {
   return setup({
-    types: {} as { context: { line: string; flaw: string | undefined } },
+    types,
     actors: { member: followMember(node, name).provide({ actions: { onFailed: () => {} } }) },
   }).createMachine({
     context: { line: '', flaw: undefined },

@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 
 import type { FolkmootNode } from '../../../src/index.ts';
 import { createObserver } from '../../../src/ports/observer/index.ts';
-import type { ClusterObserver } from '../../../src/ports/observer/index.ts';
+import type { ClusterObserver, ObservedRegistry } from '../../../src/ports/observer/index.ts';
 import { connectRpc, serveRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcServer } from '../../../src/ports/rpc/index.ts';
 import { NodeBackend } from '../../../src/ports/rpc/node-backend.ts';
@@ -23,7 +23,7 @@ import {
   registryConsumers,
   service,
 } from './consumers.ts';
-import type { Consumer } from './consumers.ts';
+import type { Consumer, List } from './consumers.ts';
 import { StoredMachine } from './stored-machine.ts';
 import { subjects, witnesses } from './stories.ts';
 import type { Change, Ending, Restart, Step, Story, Subject, Witness } from './stories.ts';
@@ -82,6 +82,27 @@ async function streamOverRpc(node: FolkmootNode): Promise<Consumer[]> {
   await serveRpc(node, { listen: '127.0.0.1:7374', presentFirst: true });
   const client = await connectRpc({ address: '127.0.0.1:7374' });
   return agentConsumers('an RPC stream', node, client.stream('*'));
+}
+
+interface Reader {
+  readonly name: string;
+  readonly source: Pick<FolkmootNode, 'members'>;
+  readonly registry: ObservedRegistry;
+  readonly consumers: readonly Consumer[];
+}
+
+/** Expects that a node or an observer lists what really runs, and that its consumers agree with it. */
+function expectRight(
+  { name, source, registry, consumers }: Reader,
+  members: List,
+  instances: List,
+): void {
+  expect(listOf(presentIn(source), described), `the members of ${name}`).toEqual(members);
+  // A frozen registry keeps the instances of failed members on purpose.
+  const fresh = registry.resolve(service).filter(({ isStale }) => !isStale);
+  expect(instancesOf(fresh), `the instances of ${name}`).toEqual(instances);
+  for (const consumer of consumers)
+    expect(consumer.kept(), `${consumer.name} on ${name}`).toEqual(consumer.listed());
 }
 
 class Telling {
@@ -161,14 +182,7 @@ class Telling {
         consumers: this.#observing,
       },
     ];
-    for (const { name, source, registry, consumers } of readers) {
-      expect(listOf(presentIn(source), described), `the members of ${name}`).toEqual(members);
-      // A frozen registry keeps the instances of failed members on purpose.
-      const fresh = registry.resolve(service).filter(({ isStale }) => !isStale);
-      expect(instancesOf(fresh), `the instances of ${name}`).toEqual(instances);
-      for (const consumer of consumers)
-        expect(consumer.kept(), `${consumer.name} on ${name}`).toEqual(consumer.listed());
-    }
+    for (const reader of readers) expectRight(reader, members, instances);
   }
 
   /** Adds the consumers that only the watcher's process has. */
