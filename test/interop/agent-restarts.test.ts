@@ -1,0 +1,148 @@
+/** A Go agent and a Folkmoot agent keep a list with the same handler, while ten members restart in ten ways. */
+// @module-tag long
+
+import { mkdir, mkdtemp, readFile, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createNode } from 'folkmoot';
+import type { FolkmootNode } from 'folkmoot';
+import { expect, it } from 'vitest';
+
+import { Crew } from '../support/crew.ts';
+import { startGoAgent } from '../support/go-agent.ts';
+import type { GoAgent } from '../support/go-agent.ts';
+import { hasLoopbackRange } from '../support/host.ts';
+import { startMuteServer } from '../support/mute-server.ts';
+import { startOurAgent } from '../support/our-agent.ts';
+import type { OurAgent } from '../support/our-agent.ts';
+import { describeWithPeers } from '../support/peers.ts';
+import { freePort } from '../support/ports.ts';
+import { openRelay } from '../support/relay.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+/** Keeps a file with the address and the role of each present member. */
+const handler = `*=cd "$LISTS/$SERF_SELF_NAME" && while read -r name ip role tags; do
+  case $SERF_EVENT in
+    member-join | member-update) echo "$ip $role" >"$name" ;;
+    member-leave | member-failed) rm -f "$name" ;;
+  esac
+done`;
+
+interface Restart {
+  /** After a power loss, the old address stays silent instead of refusing connections. */
+  readonly ending: 'kill' | 'stop' | 'power-loss' | 'kill-and-prune';
+  readonly role?: 'new' | 'new-after-the-join';
+  readonly moves?: true;
+  readonly isProxied?: true;
+}
+
+const restarts: Readonly<Record<string, Restart>> = {
+  killed: { ending: 'kill' },
+  'killed-retagged': { ending: 'kill', role: 'new' },
+  'killed-retagged-late': { ending: 'kill', role: 'new-after-the-join' },
+  'killed-moved': { ending: 'kill', moves: true },
+  'stopped-retagged': { ending: 'stop', role: 'new' },
+  'stopped-moved': { ending: 'stop', role: 'new', moves: true },
+  'proxied-retagged': { ending: 'kill', role: 'new', isProxied: true },
+  'unpowered-retagged': { ending: 'power-loss', role: 'new', isProxied: true },
+  'unpowered-moved': { ending: 'power-loss', moves: true, isProxied: true },
+  'pruned-retagged': { ending: 'kill-and-prune', role: 'new' },
+};
+
+interface Agents {
+  readonly go: GoAgent;
+  readonly folkmoot: OurAgent;
+}
+
+/** Starts a member, and returns the function that restarts it. */
+async function startMember(crew: Crew, { go, folkmoot }: Agents, name: string, how: Restart) {
+  const port = await freePort('127.0.0.1');
+  const proxy = how.isProxied && (await openRelay({ packet: () => [0] }));
+  if (proxy) crew.add({ [Symbol.asyncDispose]: async () => proxy[Symbol.dispose]() });
+  const start = async (ip: string, role: string): Promise<FolkmootNode> => {
+    const isProxied = proxy !== undefined && ip === '127.0.0.1';
+    if (isProxied) proxy.target = port;
+    const node = await createNode({
+      name,
+      bind: `${ip}:${port}`,
+      advertise: `${ip}:${isProxied ? proxy.port : port}`,
+      seeds: [folkmoot.address, go.address],
+      tags: { role },
+      runtime: 'inline',
+      logger: false,
+    });
+    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    return node;
+  };
+  const old = await start('127.0.0.1', 'old');
+  return async (): Promise<void> => {
+    if (how.ending === 'stop') await old.leave();
+    if (how.ending === 'power-loss' && proxy) proxy.target = crew.add(await startMuteServer()).port;
+    await old.shutdown();
+    // Return as soon as the end is known, so that both fall into one burst of events.
+    if (how.ending === 'stop') await folkmoot.says(`EventMemberLeave: ${name} `);
+    else if (!how.isProxied) await folkmoot.says(`EventMemberFailed: ${name} `);
+    if (how.ending === 'kill-and-prune')
+      await folkmoot.rpc((client) => client.forceLeave(name, { prune: true }));
+    const node = await start(
+      how.moves ? '127.0.0.2' : '127.0.0.1',
+      how.role === 'new' ? 'new' : 'old',
+    );
+    if (how.role !== 'new-after-the-join') return;
+    await node.ready();
+    await node.setTags({ role: 'new' });
+  };
+}
+
+const linesOf = (line: (how: Restart) => string): Record<string, string> =>
+  Object.fromEntries(Object.entries(restarts).map(([name, how]) => [name, `${line(how)}\n`]));
+
+describeWithPeers('the same handler', (peer) => {
+  it.skipIf(!hasLoopbackRange)(
+    'ends with the right list under Folkmoot after ten quick restarts',
+    async () => {
+      const lists = await mkdtemp(join(tmpdir(), 'folkmoot-lists-'));
+      await using _ = { [Symbol.asyncDispose]: () => rm(lists, { recursive: true }) };
+      await using crew = new Crew();
+      for (const name of ['go', 'folkmoot']) await mkdir(join(lists, name));
+      const expectList = (agent: string, lines: Record<string, string>): Promise<unknown> =>
+        waitFor(
+          async () => {
+            const read = async (name: string) => [
+              name,
+              await readFile(join(lists, agent, name), 'utf8'),
+            ];
+            const list = await Promise.all((await readdir(join(lists, agent))).map(read));
+            expect(Object.fromEntries(list)).toMatchObject(lines);
+            return true;
+          },
+          { describe: `the handler of ${agent} has the right list`, deadlineMs: 60_000 },
+        );
+      const config = { event_handlers: [handler.replace('$LISTS', lists)] };
+      const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
+      const folkmoot = crew.add(
+        await startOurAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
+      );
+      const members = await Promise.all(
+        Object.entries(restarts).map(([name, how]) =>
+          startMember(crew, { go, folkmoot }, name, how),
+        ),
+      );
+      for (const agent of ['go', 'folkmoot'])
+        await expectList(
+          agent,
+          linesOf(() => '127.0.0.1 old'),
+        );
+
+      await Promise.all(members.map((restart) => restart()));
+
+      const right = linesOf(
+        ({ moves, role }) => `127.0.0.${moves ? 2 : 1} ${role ? 'new' : 'old'}`,
+      );
+      // All ten are right, and so is each that Go gets right.
+      await expectList('folkmoot', right);
+      // Go misses a return that it coalesces with the departure. It is sure to hear of a restart that nobody noticed.
+      await expectList('go', { 'unpowered-retagged': right['unpowered-retagged'] as string });
+    },
+  );
+});
