@@ -1,6 +1,7 @@
 import { Subject } from 'rxjs';
 import { expect, it, vi } from 'vitest';
 
+import { Deferred } from '../../../src/model/deferred.ts';
 import { abortable } from '../../../src/node/abort.ts';
 import { Lifecycle } from '../../../src/node/lifecycle.ts';
 import { Readiness } from '../../../src/node/readiness.ts';
@@ -48,4 +49,14 @@ it('aborted waits for a hand-over leave no subscription, and share one callback'
   }
   expect(freeze$.observed).toBe(false);
   expect(callbacks).toHaveBeenCalledOnce();
+});
+
+it.each([
+  { what: 'is no signal', signal: {} as AbortSignal, text: 'Option signal is not valid' },
+  { what: 'is aborted', signal: AbortSignal.abort(new Error('given up')), text: 'given up' },
+])('a wait rejects if its signal $what, and a later failure is still handled', async (given) => {
+  const operation = new Deferred<never>();
+  const callbacks = vi.spyOn(operation.promise, 'then');
+  await expect(abortable(operation.promise, given.signal)).rejects.toThrow(given.text);
+  expect(callbacks.mock.calls.map(([, onRejected]) => typeof onRejected)).toEqual(['function']);
 });
