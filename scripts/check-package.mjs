@@ -20,6 +20,7 @@ import { pathToFileURL } from 'node:url';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { rolldown } from 'rolldown';
+import { ensureBuilt } from './packages.mjs';
 import { capture, root } from './run.mjs';
 
 /** Bytes of the package, packed and unpacked. These bounds catch files that were added by accident. */
@@ -123,8 +124,9 @@ function isBelowPackages(path) {
 }
 
 function pack() {
-  // The `prepack` script builds first, so the archive matches `src`.
-  const said = must('npm', ['pack', '--json', '--loglevel=error', '--pack-destination', home]);
+  ensureBuilt();
+  const flags = ['--ignore-scripts', '--json', '--loglevel=error'];
+  const said = must('npm', ['pack', ...flags, '--pack-destination', home]);
   const [packed] = JSON.parse(said.slice(said.indexOf('[')));
   return { ...packed, archive: join(home, packed.filename) };
 }

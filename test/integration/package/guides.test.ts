@@ -86,8 +86,8 @@ describe.concurrent('the guide', () => {
     const [log = ''] = blocksOf('REPLICATED-LOG');
     const a = { NAME: 'a', BIND: await freeAddress(), PORT: `${await freePort('0.0.0.0')}` };
     const b = { NAME: 'b', BIND: await freeAddress(), PORT: `${await freePort('0.0.0.0')}` };
-    await using first = paste(log, a);
-    await using second = paste(log, b, a.BIND);
+    await using first = paste(log, a, a.BIND, b.BIND);
+    await using second = paste(log, b, a.BIND, b.BIND);
     await expectLine(first, 'copying from b');
     await expectLine(second, 'copying from a');
     const written = await fetch(`http://127.0.0.1:${a.PORT}/records`, {
@@ -97,7 +97,7 @@ describe.concurrent('the guide', () => {
     const records = `${JSON.stringify([await written.json()])}\n`;
     await expectBody(b.PORT, '/records', records);
     await first.kill();
-    await using again = paste(log, a, b.BIND);
+    await using again = paste(log, a, a.BIND, b.BIND);
     await expectLine(again, 'copying from b');
     await expectBody(a.PORT, '/records', records);
   });
