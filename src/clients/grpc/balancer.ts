@@ -105,19 +105,23 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
-    // A resolver update that reports an error has no attributes, so keep the previous `ChannelInstances`.
-    this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
-    const channel = this.#channel;
+    if (!endpoints.ok || endpoints.value.length === 0) {
+      // `pick_first` would keep calling the instance that it has picked.
+      this.destroy();
+      // After an empty list, the resolver reports an error that tells the callers more.
+      if (!endpoints.ok) this.#connections.fail(endpoints.error.details);
+      return true;
+    }
+    const channel = (this.#channel = options[instancesKey] as ChannelInstances | undefined);
     if (channel === undefined)
       return this.#inner.updateAddressList(endpoints, inner, options, note);
     channel.isConnected = (instance) => this.#connections.ready.has(addressOf(instance));
     channel.hasAlternative = () => this.#hasAlternative(channel);
     if (inner.getLoadBalancerName() === 'round_robin') {
-      if (endpoints.ok) this.#connections.update(channel.byAddress, options, note);
-      else this.#connections.fail(endpoints.error.details);
+      this.#connections.update(channel.byAddress, options, note);
       return true;
     }
-    const isTooLarge = endpoints.ok && endpoints.value.length > innerEndpointsMax;
+    const isTooLarge = endpoints.value.length > innerEndpointsMax;
     const before = this.#subset;
     const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel) : undefined);
     if (subset?.every((instance, at) => instance === before?.[at])) return true;
@@ -136,6 +140,7 @@ class LossBalancer implements experimental.LoadBalancer {
   destroy(): void {
     this.#connections.destroy();
     this.#inner.destroy();
+    this.#subset = undefined;
   }
 
   getTypeName(): string {

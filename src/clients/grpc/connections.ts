@@ -50,8 +50,7 @@ export class Connections {
       this.#add(address, byAddress.get(address) as ServiceInstance, options, note);
     }
     this.#isUpdating = false;
-    // After an empty list, the resolver reports an error that tells the callers more.
-    if (this.#leaves.size > 0) this.#publish();
+    this.#publish();
   }
 
   /** Makes calls fail with `UNAVAILABLE`, unless they wait for the channel to be ready. */

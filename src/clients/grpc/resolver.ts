@@ -186,9 +186,9 @@ class ServiceResolver implements experimental.Resolver {
     this.#parts = parts;
   }
 
+  /** The channel hears of each change anyway. A repeated report would never end, because `pick_first` asks again. */
   updateResolution(): void {
     if (this.#subscription === undefined) this.#follow();
-    else if (this.#latest?.length === 0) this.#reportLater();
   }
 
   destroy(): void {

@@ -297,18 +297,18 @@ describe('the resolver', () => {
     registry.set([]);
     await turn();
     expect(told.slice(1)).toEqual(['[]', String(status.UNAVAILABLE)]);
-    // Whoever asks again has calls that wait for a word.
+    // `pick_first` asks again after each empty list, so an answer would start an endless loop.
     resolver.updateResolution();
     await turn();
-    expect(told.slice(3)).toEqual(told.slice(1, 3));
+    expect(told).toHaveLength(3);
     registry.set([instanceAt({ port: 2 })]);
     resolver.destroy();
     await turn();
-    expect(told).toHaveLength(5);
+    expect(told).toHaveLength(3);
     expect(registry.watches).toBe(0);
     resolver.updateResolution();
     await turn();
-    expect(told).toHaveLength(6);
+    expect(told).toHaveLength(4);
     resolver.destroy();
   });
 
