@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { firstTakes, latencyOf, play, shareOf, since } from '../fleet.ts';
-import type { Scene } from '../fleet.ts';
+import { errorsOf, firstTakes, latencyOf, play, shareOf, since } from '../fleet.ts';
+import type { Call, Scene } from '../fleet.ts';
 
 describe('a busy fleet', () => {
   const busy = { seconds: 30, workers: () => 1 };
@@ -36,5 +36,44 @@ describe('a busy fleet', () => {
     const instances = [{ weight: 3 }, { weight: 2 }, { weight: 1 }];
     const calls = await play({ seconds: 20, instances, takes: firstTakes(10) });
     expect(shareOf(since(calls, 1_000), 0)).toBeLessThan(1);
+  });
+});
+
+describe('equal, healthy servers get no more queues than in turns', () => {
+  const meanOf = (calls: readonly Call[]): number =>
+    calls.reduce((sum, { ms }) => sum + ms, 0) / calls.length;
+
+  it.each([1, 11, 21])('if most calls take 2 s and the others 5 ms (seed %i)', async (seed) => {
+    const scene: Scene = {
+      seconds: 190,
+      perSecond: 16,
+      instances: [{}, {}, {}, {}],
+      workers: () => 8,
+      cost: (random) => (random() < 0.8 ? 2_000 : 5) * (0.5 + random()),
+      timeoutMs: 5_000,
+      isAborted: true,
+      seed,
+    };
+    const [aware, strict] = [await play(scene), await play(scene, { strategy: 'round-robin' })];
+    expect(errorsOf(aware)).toBeLessThan(1);
+    expect(meanOf(aware)).toBeLessThan(1.25 * meanOf(strict));
+  });
+
+  it.each([1, 11, 21])('if streams need a worker to begin (seed %i)', async (seed) => {
+    const streamMs = 10_000;
+    const scene: Scene = {
+      seconds: 75,
+      perSecond: 41,
+      instances: [{}, {}, {}, {}, {}, {}],
+      workers: () => 4,
+      cost: (random) => 500 * (0.1 + 2.7 * random() ** 2),
+      streams: () => streamMs,
+      headersTimeoutMs: 5_000,
+      isAborted: true,
+      seed,
+    };
+    const [aware, strict] = [await play(scene), await play(scene, { strategy: 'round-robin' })];
+    expect(errorsOf(aware)).toBeLessThan(1);
+    expect(meanOf(aware) - streamMs).toBeLessThan(1.5 * (meanOf(strict) - streamMs));
   });
 });
