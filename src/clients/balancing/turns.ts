@@ -38,6 +38,9 @@ export class Turns<Member extends { readonly weight: number }> {
   }
 
   set members(members: readonly Member[]) {
+    // A program may create a client for each request, so clients must not all begin at the same instance.
+    if (this.#rotation === 'strict' && this.#round.length === 0)
+      this.#position = Math.floor(this.#offset * members.length);
     this.#members = members;
     this.#weight = members.reduce((sum, { weight }) => sum + weight, 0);
     this.#hasEqualWeights = members.every(({ weight }) => weight === members[0]?.weight);

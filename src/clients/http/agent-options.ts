@@ -49,9 +49,6 @@ export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentO
   return { options: resolveClientOptions(given, unusedByAgent(given)), key, resendReads };
 }
 
-/** The same defaults as in Node's global agent. Without `timeout`, Node would ignore a server's `Keep-Alive` header. */
-const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
-
 /**
  * Returns the options for Node's `Agent`. Service names are exempt from the proxy of the option `proxyEnv`. Otherwise
  * Node would address their requests to the proxy, and would send the proxy's credentials to an instance.
@@ -61,8 +58,8 @@ export function nodeOptionsOf<Options extends AgentOptions>(
   { options: { suffix } }: ResolvedAgentOptions,
 ): Options {
   const { proxyEnv } = given as { readonly proxyEnv?: NodeJS.ProcessEnv | null };
-  if (typeof proxyEnv !== 'object' || proxyEnv === null) return { ...agentDefaults, ...given };
+  if (typeof proxyEnv !== 'object' || proxyEnv === null) return given;
   const exempt = [proxyEnv['no_proxy'] || proxyEnv['NO_PROXY'], `.${suffix}`, `.${suffix}.`];
   const env = { ...proxyEnv, no_proxy: exempt.filter(Boolean).join(',') };
-  return { ...agentDefaults, ...given, proxyEnv: env };
+  return { ...given, proxyEnv: env };
 }

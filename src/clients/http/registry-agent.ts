@@ -1,6 +1,6 @@
 /** An agent for `node:http` that finds services in the registry. */
 
-import { Agent } from 'node:http';
+import http, { Agent } from 'node:http';
 import type { AgentOptions, ClientRequest, ClientRequestArgs } from 'node:http';
 import { connect } from 'node:net';
 import type { TcpNetConnectOpts } from 'node:net';
@@ -8,8 +8,8 @@ import type { Duplex } from 'node:stream';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { nodeOptionsOf, resolveAgentOptions } from './agent-options.ts';
 import type { ServiceSocketOptions } from './agent-options.ts';
+import { setUpAgent } from './agent-setup.ts';
 import { poolKeyOf } from './chosen-instance.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { OnSocket } from './service-sockets.ts';
@@ -35,10 +35,12 @@ export class RegistryAgent extends Agent {
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
-    const resolved = resolveAgentOptions(options);
+    const { globalAgent } = http;
+    const global = globalAgent instanceof RegistryAgent ? globalAgent.#sockets.setup : undefined;
+    const [setup, nodeOptions] = setUpAgent(registry, options, global);
     // Plain HTTP needs no TLS server name. Without the empty `servername`, Node would compute a name for each request.
-    super({ servername: '', ...nodeOptionsOf(options, resolved) } as AgentOptions);
-    this.#sockets = new ServiceSockets(this, registry, resolved);
+    super({ servername: '', ...nodeOptions } as AgentOptions);
+    this.#sockets = new ServiceSockets(this, setup);
   }
 
   /** Called by Node for each request. */

@@ -1,7 +1,7 @@
 /** An agent for `node:https` that finds services in the registry. */
 
 import type { ClientRequest } from 'node:http';
-import { Agent } from 'node:https';
+import https, { Agent } from 'node:https';
 import type { AgentOptions, RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -10,8 +10,8 @@ import type { PeerCertificate } from 'node:tls';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { nodeOptionsOf, resolveAgentOptions } from './agent-options.ts';
 import type { ServiceSocketOptions } from './agent-options.ts';
+import { setUpAgent } from './agent-setup.ts';
 import { poolKeyOf } from './chosen-instance.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { OnSocket } from './service-sockets.ts';
@@ -39,10 +39,13 @@ export class RegistryHttpsAgent extends Agent {
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryHttpsAgentOptions = {}) {
-    const resolved = resolveAgentOptions(options);
-    super(nodeOptionsOf(options, resolved));
+    const { globalAgent } = https;
+    const global =
+      globalAgent instanceof RegistryHttpsAgent ? globalAgent.#sockets.setup : undefined;
+    const [setup, nodeOptions] = setUpAgent(registry, options, global);
+    super(nodeOptions);
     this.#direct = new Agent({ maxCachedSessions: options.maxCachedSessions });
-    this.#sockets = new ServiceSockets(this, registry, resolved);
+    this.#sockets = new ServiceSockets(this, setup);
   }
 
   /** Called by Node for each request. */

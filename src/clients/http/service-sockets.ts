@@ -4,13 +4,12 @@ import type { Agent, ClientRequest, ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import type { Upstream } from '../routing/upstream.ts';
-import type { ServiceReader } from '../client-options.ts';
 import { Departures } from '../liveness/departures.ts';
 import { Router } from '../routing/router.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { currentDeadline, deadlineHeader } from '../../system/deadline.ts';
-import type { ResolvedAgentOptions } from './agent-options.ts';
+import type { AgentSetup } from './agent-setup.ts';
 import type { ChosenOptions } from './chosen-instance.ts';
 import { addToNodeAgent } from './node-internals.ts';
 import { observeRequest } from './observe-request.ts';
@@ -23,6 +22,7 @@ export type OnSocket = (error: Error | null, socket: Duplex) => void;
 
 /** Creates the sockets of one agent, and closes those whose instance has disappeared. */
 export class ServiceSockets {
+  readonly setup: AgentSetup;
   readonly #agent: Agent;
   readonly #context: LinkContext;
   readonly #links = new Map<Duplex | null, ServiceLink>();
@@ -33,10 +33,12 @@ export class ServiceSockets {
   /** The requests that wait for the event loop to poll. */
   readonly #deferred = new Set<ClientRequest>();
 
-  constructor(agent: Agent, registry: ServiceReader, resolved: ResolvedAgentOptions) {
+  constructor(agent: Agent, setup: AgentSetup) {
+    const { registry, resolved } = setup;
     const router = new Router(registry, resolved.options);
     const departures = new Departures<Departing>(registry, ({ link }) => link.retire());
     const links = this.#links;
+    this.setup = setup;
     this.#agent = agent;
     this.#context = { ...resolved, router, departures };
     this.#onSocket = function (socket) {

@@ -1,21 +1,21 @@
 /** Tells a client which of its connections lead to an instance that was removed or is no longer healthy. */
 
-import type { Subscription } from 'rxjs';
+import type { Observable, Subscription } from 'rxjs';
 
-import type { ServiceInstance } from '../../registry/api.ts';
+import type { ChangeSet, ServiceInstance } from '../../registry/api.ts';
 import { addressOf } from '../routing/address-of.ts';
+import { subscribeWeakly } from '../routing/subscribe-weakly.ts';
 import type { ServiceReader } from '../client-options.ts';
 
-interface Followed<Connection> {
-  readonly connections: Set<Connection>;
-  readonly subscription: Subscription;
+interface ToInstance {
+  readonly instance: ServiceInstance;
 }
 
 /**
  * Reports connections whose service instance has disappeared. A service is watched only while there is a connection (or
  * a connection pool) to one of its instances.
  */
-export class Departures<Connection extends { readonly instance: ServiceInstance }> {
+export class Departures<Connection extends ToInstance> {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #onDeparture: (connection: Connection) => void;
   readonly #services = new Map<string, Followed<Connection>>();
@@ -53,28 +53,42 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   #follow(service: string): Followed<Connection> {
-    const connections = new Set<Connection>();
-    /** The number of instances at each address. */
-    const counts = new Map<string, number>();
-    const count = (instances: readonly ServiceInstance[], by: 1 | -1): void => {
-      for (const address of instances.map(addressOf)) {
-        const sum = (counts.get(address) ?? 0) + by;
-        if (sum === 0) counts.delete(address);
-        else counts.set(address, sum);
-      }
-    };
-    const subscription = this.#registry.watch(service).subscribe((changes) => {
-      count([...changes.added, ...changes.changed], 1);
-      count([...changes.removed, ...changes.previous], -1);
-      // Workers can share a port, so any connection to the address may lead to the one that is stopping.
-      const left = new Set(changes.removed.map(addressOf));
-      for (const connection of connections) {
-        const address = addressOf(connection.instance);
-        if (left.has(address) || !counts.has(address)) this.#onDeparture(connection);
-      }
-    });
-    const followed = { connections, subscription };
+    const followed = new Followed(this.#registry.watch(service), this.#onDeparture);
     this.#services.set(service, followed);
     return followed;
+  }
+}
+
+/** The connections to one service. */
+class Followed<Connection extends ToInstance> {
+  readonly connections = new Set<Connection>();
+  readonly subscription: Subscription;
+  readonly #onDeparture: (connection: Connection) => void;
+  /** The number of instances at each address. */
+  readonly #counts = new Map<string, number>();
+
+  constructor(watch: Observable<ChangeSet>, onDeparture: (connection: Connection) => void) {
+    this.#onDeparture = onDeparture;
+    // A pool outlives its sockets. While a socket is open, its listeners keep the client alive.
+    this.subscription = subscribeWeakly(watch, this, (self, changes) => self.#apply(changes));
+  }
+
+  #apply(changes: ChangeSet): void {
+    this.#count([...changes.added, ...changes.changed], 1);
+    this.#count([...changes.removed, ...changes.previous], -1);
+    // Workers can share a port, so any connection to the address may lead to the one that is stopping.
+    const left = new Set(changes.removed.map(addressOf));
+    for (const connection of this.connections) {
+      const address = addressOf(connection.instance);
+      if (left.has(address) || !this.#counts.has(address)) this.#onDeparture(connection);
+    }
+  }
+
+  #count(instances: readonly ServiceInstance[], by: 1 | -1): void {
+    for (const address of instances.map(addressOf)) {
+      const sum = (this.#counts.get(address) ?? 0) + by;
+      if (sum === 0) this.#counts.delete(address);
+      else this.#counts.set(address, sum);
+    }
   }
 }

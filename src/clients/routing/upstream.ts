@@ -1,6 +1,6 @@
 /** Tells the balancer which instances may get each attempt of a request: the first attempt, retries and hedges. */
 
-import { map, skip, takeWhile } from 'rxjs';
+import { skip } from 'rxjs';
 
 import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -16,6 +16,7 @@ import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
+import { subscribeWeakly } from './subscribe-weakly.ts';
 
 /** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;
@@ -277,16 +278,8 @@ export class Upstream {
   #watch(service: string): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    // Nobody closes an interceptor, so the watch must not keep it alive.
-    const self = new WeakRef<Upstream>(this);
-    this.#shared.registry
-      .watch(service, { healthy: false })
-      .pipe(
-        skip(1),
-        map(() => self.deref()),
-        takeWhile(Boolean),
-      )
-      .subscribe((upstream) => upstream.#follow(upstream.#query() as PreparedQuery));
+    const changes = this.#shared.registry.watch(service, { healthy: false }).pipe(skip(1));
+    subscribeWeakly(changes, this, (self) => self.#follow(self.#query() as PreparedQuery));
   }
 
   readonly #ordered = (): Iterable<ServiceInstance> => this.#observed(undefined);

@@ -34,7 +34,7 @@ export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
 /**
  * Creates a dispatcher for `fetch(url, { dispatcher })` or `setGlobalDispatcher`. Requests to
  * `http://<service>.service.folkmoot/…` go to an instance of the service. Requests to other hosts work as usual. The
- * dispatcher has a connection pool for each instance. Close the dispatcher to stop it from watching the registry.
+ * dispatcher has a connection pool for each instance.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  * @example
@@ -54,6 +54,9 @@ export function registryDispatcher(
 
 /** The events of undici's `Pool`, which the dispatcher emits as undici's `Agent` does. */
 const poolEvents = ['connect', 'disconnect', 'connectionError', 'drain'];
+
+/** Holds a dispatcher's `others`. Unlike a private field, it can be read through the proxy that `compose` returns. */
+const othersKey = Symbol('others');
 
 /** A request on its way through `Agent#dispatch`. The agent sees a single origin, and so creates a single dispatcher. */
 interface Envelope extends Dispatcher.DispatchOptions {
@@ -90,7 +93,7 @@ export class RegistryDispatcher extends Agent {
     );
     const dispatch = requests.dispatcher(
       (at, attempt, instance) => pools.for(instance, at).dispatch(at, attempt),
-      (request, handler) => sendTracked(requests.open, others, request, handler),
+      (request, handler) => sendTracked(requests.open, skipClosed(others), request, handler),
     );
     Object.assign(inner, {
       dispatch: ({ request }: Envelope, handler: Handler) => dispatch(request, handler),
@@ -99,6 +102,7 @@ export class RegistryDispatcher extends Agent {
     });
     [this.#pools, this.#requests, this.#others] = [pools, requests, others];
     Object.defineProperty(this, 'stats', { get: () => pools.stats });
+    Object.defineProperty(this, othersKey, { value: others });
     inheritSettings(this, others, options.pool);
     // `compose` returns a proxy of this object, and a proxy cannot read private fields. So these methods are bound.
     this.close = this.close.bind(this);
@@ -156,6 +160,14 @@ export class RegistryDispatcher extends Agent {
     }
     return pool;
   }
+}
+
+/** An earlier global dispatcher with interceptors serves the other hosts only until the program closes it. */
+function skipClosed(dispatcher: Dispatcher): Dispatcher {
+  const next = Reflect.get(dispatcher, othersKey) as Dispatcher | undefined;
+  if (next === undefined) return dispatcher;
+  const { closed, destroyed } = dispatcher as Agent;
+  return closed || destroyed ? skipClosed(next) : dispatcher;
 }
 
 function resolveDispatcherOptions(options: RegistryDispatcherOptions): ResolvedServiceOptions {
