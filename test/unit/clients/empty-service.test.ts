@@ -28,7 +28,7 @@ afterEach(closeAll);
 /** Resolves with an answer that has the name of its server. */
 type Call = () => Promise<string>;
 
-async function playEmptyService(
+async function expectToFailFast(
   ports: { readonly first: number; readonly second: number },
   callerOf: (registry: Registry) => Call,
   failure: object,
@@ -95,7 +95,7 @@ describe.each<[string, (registry: Registry, options: ClientOptions) => Call]>([
     { strategy: 'rendezvous', rendezvousKey },
   ] as const)('with the strategy $strategy', async (options) => {
     const [first, second] = [await startHttp('first'), await startHttp('second')];
-    await playEmptyService(
+    await expectToFailFast(
       { first: first.port, second: second.port },
       (registry) => callerOf(registry, options),
       { code: 'ERR_NO_INSTANCE' },
@@ -140,7 +140,7 @@ describe('a gRPC client', () => {
     [{}, naming({ outlier_detection: { child_policy: [{ pick_first: {} }] } })],
   ])('with %j and %j', async (options, channel) => {
     const [first, second] = [await startGrpc('first'), await startGrpc('second')];
-    await playEmptyService(
+    await expectToFailFast(
       { first: first.instance.port, second: second.instance.port },
       (registry) => {
         const client = clientOf(registry, options, channel);

@@ -38,7 +38,11 @@ const bodyOf = async (at: string, dispatcher = getGlobalDispatcher()): Promise<s
 
 describe.each([
   { scheme: 'http', module: http, Base: RegistryAgent },
-  { scheme: 'https', module: https as unknown as typeof http, Base: RegistryHttpsAgent },
+  {
+    scheme: 'https',
+    module: https as unknown as typeof http,
+    Base: RegistryHttpsAgent as unknown as typeof RegistryAgent,
+  },
 ])('an agent for $scheme', ({ scheme, module, Base }) => {
   const tls = { ca: testCertificate, servername: new URL(url).host };
 
