@@ -62,6 +62,15 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.7.0',
     commit: 'ce9a938e',
-    leftOut: {},
+    leftOut: {
+      conflictsWithRelease: [
+        // A lone node's event kept its past time, so members that skip such times lost it. 0.6.0 gave it a new time.
+        'keeps its time if it has no seeds',
+        'keeps its time if its seeds are down',
+        'keeps its time if its join fails',
+        'arrives after 28 events with the time 1',
+        'are sent when their signal ends the wait',
+      ],
+    },
   },
 ];
