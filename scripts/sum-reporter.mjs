@@ -32,10 +32,11 @@ export default class SumReporter {
 }
 
 function count(sum, test) {
-  const { state, errors } = test.result();
+  const { state, errors, note } = test.result();
   if (state === 'failed') addFailure(sum, nameOf(test), errors);
   else if (state === 'passed') addPass(sum, test);
-  else addSkip(sum, test);
+  // A released test whose later copy runs in its place is not missing.
+  else if (note !== 'repeat') addSkip(sum, test);
 }
 
 function addPass(sum, test) {

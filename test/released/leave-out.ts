@@ -1,7 +1,16 @@
-/** Skips the tests that `releases.ts` leaves out. A test of the same name may still run for another release. */
+/** Skips the tests of a release that `releases.ts` leaves out, or does not list as rewritten. */
 
 import { beforeEach } from 'vitest';
 
-const names = JSON.parse(process.env['FOLKMOOT_TEST_LEFT_OUT'] ?? '[]') as readonly string[];
+import { releases } from './releases.ts';
 
-beforeEach(({ task, skip }) => skip(names.some((name) => task.name.includes(name))));
+const { leftOut, rewritten } = releases.find(
+  ({ version }) => version === process.env['FOLKMOOT_TEST_RELEASE'],
+)!;
+
+beforeEach(({ task, skip }) => {
+  const isAmong = (names: readonly string[]): boolean =>
+    names.some((name) => task.name.includes(name));
+  skip(isAmong(Object.values(leftOut).flat()));
+  if (rewritten !== undefined) skip(!isAmong(rewritten[task.file.name]!), 'repeat');
+});

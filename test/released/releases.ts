@@ -11,6 +11,11 @@ interface LeftOut {
 export interface TestedRelease {
   readonly version: string;
   readonly commit: string;
+  /**
+   * The tests in which the next release changed or dropped an assertion: parts of their names, by file. The next
+   * release's copies stand in for all others. The latest release has no such list.
+   */
+  readonly rewritten?: Readonly<Record<string, readonly string[]>>;
   readonly leftOut: LeftOut;
 }
 
@@ -18,6 +23,11 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.4.0',
     commit: '28549116',
+    rewritten: {
+      'test/integration/package/systemd-unit.test.ts': ['waits for as long as the agent takes'],
+      'test/integration/serving/grpc.test.ts': ['reports its health and its maintenance'],
+      'test/sim/partitions.test.ts': ['is an error that names the nodes'],
+    },
     leftOut: {
       conflictsWithRelease: [
         // These expect a refusal of what works since 0.5.0: a change of `copies`, and a snapshot in the simulator.
@@ -29,6 +39,12 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.5.0',
     commit: '8377dd1a',
+    rewritten: {
+      'test/integration/registry/distributed-log.test.ts': [
+        'kills its own servers if it is told to',
+      ],
+      'test/integration/serving/grpc.test.ts': ['reports its health and its maintenance'],
+    },
     leftOut: {
       // A hash covers every packet of a run, so it also asserts each wrong result that is corrected later.
       assertsWrongResult: ['has the hash that was recorded'],
@@ -45,6 +61,7 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.6.0',
     commit: 'a5246d59',
+    rewritten: {},
     leftOut: {
       conflictsWithRelease: [
         // These expect `emit` to return a `time` before the seeds have answered. 0.7.0 waits, so that all nodes see one.

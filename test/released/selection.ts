@@ -1,152 +1,93 @@
-/** Lays out the files of a release, and chooses among its tests. */
+/** Chooses among the test files of the latest release. Paths are relative to the root of its files. */
 
-import { execFileSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { basename, dirname, extname, join, relative, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
-export const present = resolve(import.meta.dirname, '../..');
+import { entries } from './check-out.ts';
+import { codeOf, filesAt, isModule, pathsNamedBy } from './modules.ts';
 
 export type Kind = 'integration' | 'sim';
 
-const read = (file: string): string => readFileSync(file, 'utf8');
-const git = (...args: string[]): Buffer =>
-  execFileSync('git', args, { cwd: present, maxBuffer: Infinity });
-const manifest = read(join(present, 'package.json'));
-
-/** The built file of each export of the package, by the path of its source. */
-export const entries = new Map(
-  Object.values<string | { types: string; default: string }>(JSON.parse(manifest).exports)
-    .filter((entry) => typeof entry !== 'string')
-    .map((entry) => [
-      entry.types.replace(/^\.\/dist(.*)\.d\.ts$/, 'src$1.ts'),
-      join(present, entry.default),
-    ]),
-);
-
 /** The modules of `src` that a public test may import: exports, and tools that are not under test. */
 const allowed = {
-  integration: new Set(['src/ports/rpc/index.ts']),
-  sim: new Set([...entries.keys(), 'src/model/deferred.ts', 'src/model/random.ts']),
+  integration: ['src/ports/rpc/index.ts'],
+  sim: [...entries.keys(), 'src/model/deferred.ts', 'src/model/random.ts'],
 };
 
 /** These files test the release's own repository, and not the package. */
-const aboutTheRepository =
-  /(?:package\/dockerfile|package\/install|package\/set-up|node\/start-command)\.test\.ts$/;
+const aboutTheRepository = new Set([
+  'test/integration/node/start-command.test.ts',
+  'test/integration/package/dockerfile.test.ts',
+  'test/integration/package/install.test.ts',
+  'test/integration/package/set-up.test.ts',
+]);
 
 /** These files describe the test machine, or start processes on it. A change to them changes no test. */
-const aboutTheMachine =
-  /^(?:package(?:-lock)?\.json|test\/support\/(?:peer-records|host|ports|child)\.ts)$/;
+const aboutTheMachine = new Set([
+  'package-lock.json',
+  'scripts/start.mjs',
+  'test/support/child.ts',
+  'test/support/host.ts',
+  'test/support/peer-records.ts',
+  'test/support/ports.ts',
+]);
 
-/** Returns a folder with the release's files, and with the current package in the place of its own. */
-export function checkOut(commit: string): string {
-  const root = join(present, '.cache', `tests-${commit}`);
-  if (!existsSync(root)) {
-    const draft = mkdtempSync(`${root}-`);
-    mkdirSync(join(draft, '.cache'));
-    execFileSync('tar', ['-x', '-C', draft], { input: git('archive', commit) });
-    // The release's own `npm start` would build the release, in the place of the current package.
-    const start = 'scripts/start.mjs';
-    rmSync(join(draft, start));
-    for (const path of ['dist', 'build', 'node_modules', '.cache/peers.json', start]) {
-      symlinkSync(relative(dirname(join(root, path)), join(present, path)), join(draft, path));
-    }
-    try {
-      renameSync(draft, root);
-    } catch (error) {
-      // Two runs start side by side, and the other one may be first.
-      rmSync(draft, { recursive: true });
-      if (!existsSync(root)) throw error;
-    }
-  }
-  const file = join(root, 'package.json');
-  if (read(file) !== manifest) {
-    // Another run may be reading the file.
-    writeFileSync(`${file}.${process.pid}`, manifest);
-    renameSync(`${file}.${process.pid}`, file);
-  }
-  return root;
-}
+/** These folders hold what is under test, or are the same for all releases. */
+const notOfTheTests = ['src', 'build', 'dist', 'node_modules', '.cache'];
+
+const isIn = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 /** The tests that reach Folkmoot only as a user does: through the package's exports and its command. */
 export function publicTests(root: string, kind: Kind): string[] {
   const folder = join('test', kind);
-  const usesInternals = (file: string): boolean => {
-    const text = read(join(root, file));
-    if (text.includes('/build/')) return true;
-    return [...text.matchAll(/^import (?!type )[^;]*? from '(\.[^']*)';/gm)]
-      .map(([, path = '']) => join(dirname(file), path))
-      .some((path) =>
-        path.startsWith(folder)
-          ? usesInternals(path)
-          : path.startsWith('src/') && !allowed[kind].has(path),
-      );
+  const isInternal = (path: string): boolean =>
+    isIn('build', path) || (path.startsWith('src/') && !allowed[kind].includes(path));
+  const usedBy = usage(root, (path) => isIn(folder, path));
+  return filesAt(root, folder)
+    .filter((file) => file.endsWith('.test.ts') && !aboutTheRepository.has(file))
+    .filter((test) => !usedBy(test).some(isInternal));
+}
+
+/** The tests that differ from their copies in `present`, in their own code or in a file that they use. */
+export function changedTests(root: string, present: string, tests: readonly string[]): string[] {
+  const isInput = (path: string): boolean =>
+    !aboutTheMachine.has(path) && !notOfTheTests.some((folder) => isIn(folder, path));
+  const usedBy = usage(root, isInput);
+  const inputs = new Set(tests.flatMap(usedBy).filter(isInput));
+  const changed = new Set([...inputs].filter((file) => isChanged(file, root, present)));
+  return tests.filter((test) => usedBy(test).some((file) => changed.has(file)));
+}
+
+/** Returns a function that lists a test and all that it names. It opens only what passes `isOpened`. */
+function usage(root: string, isOpened: (path: string) => boolean): (test: string) => string[] {
+  const named = new Map<string, string[]>();
+  const namedBy = (file: string): string[] =>
+    pathsNamedBy(root, file).flatMap((path) => (isOpened(path) ? filesAt(root, path) : [path]));
+  return (test) => {
+    const used = new Set([test]);
+    for (const file of used) {
+      if (!named.has(file)) named.set(file, isModule(file) && isOpened(file) ? namedBy(file) : []);
+      for (const path of named.get(file)!) used.add(path);
+    }
+    return [...used];
   };
-  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.test.ts') && !aboutTheRepository.test(path))
-    .map((path) => join(folder, path))
-    .filter((file) => !usesInternals(file));
 }
 
-/** The tests in which the next release changed or dropped an assertion. Its own copies stand in for the others. */
-export function rewrittenBy(next: string, commit: string, tests: readonly string[]): string[] {
-  const diffs = String(
-    git('diff', '-w', '-U0', '--no-color', '--no-renames', commit, next, '--', ...tests),
-  )
-    .split(/^diff --git /m)
-    .filter((diff) => /^-.*\bexpect\(/m.test(diff));
-  return tests.filter((file) => diffs.some((diff) => diff.includes(file)));
+/** The comments and the layout of a module do not count, nor does the number of the version in another file. */
+function isChanged(file: string, root: string, present: string): boolean {
+  if (!existsSync(join(present, file))) return true;
+  const [before, now] = [read(root, file), read(present, file)];
+  if (before === now) return false;
+  if (isModule(file)) return codeOf(root, file) !== codeOf(present, file);
+  const [earlier, later] = [versionIn(root), versionIn(present)];
+  return before.replaceAll(later, earlier) !== now.replaceAll(later, earlier);
 }
 
-/** The tests that differ from their current copies, in their own text or in a file that they use. */
-export function changedSince(commit: string, root: string, tests: readonly string[]): string[] {
-  const changed = String(
-    git('diff', '--name-only', '--no-renames', '--diff-filter=a', commit, '--', ':!src'),
-  )
-    .split('\n')
-    .filter((path) => path !== '' && !aboutTheMachine.test(path) && !differsOnlyInTags(root, path));
-  // A test may compose the path of a program, a page or an example. So a mention of its name or folder counts.
-  const mentions = changed.flatMap((path) => [
-    ...(['.ts', ''].includes(extname(path)) ? [] : [basename(path)]),
-    ...(/^(?:docs|examples|packaging)(?=\/)|fixtures|vectors/.exec(path) ?? []),
-  ]);
-  return tests.filter((test) =>
-    [...filesOf(root, test)].some(
-      ([file, code]) => changed.includes(file) || mentions.some((name) => code.includes(name)),
-    ),
-  );
+/** The `package.json` in a release's folder is the current one. */
+function versionIn(folder: string): string {
+  return JSON.parse(read(folder, 'package-lock.json')).version;
 }
 
-/** A tag moves a test to another run, and changes none of its assertions. */
-function differsOnlyInTags(root: string, path: string): boolean {
-  const untagged = (folder: string): string =>
-    read(join(folder, path))
-      .replaceAll(/^\/\/ @module-tag .*\n/gm, '')
-      .trimStart();
-  return existsSync(join(present, path)) && untagged(root) === untagged(present);
-}
-
-/** The code of a file and of those that it names by a relative path, without the product and the comments. */
-function filesOf(
-  root: string,
-  file: string,
-  found = new Map<string, string>(),
-): Map<string, string> {
-  if (found.has(file) || /^(?:src|dist|build|node_modules)\//.test(file)) return found;
-  if (statSync(join(root, file), { throwIfNoEntry: false })?.isFile() !== true) return found;
-  const code = read(join(root, file)).replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, '');
-  found.set(file, code);
-  for (const [, path = ''] of code.matchAll(/'([\w./-]+\.[cm]?[jt]s)'/g))
-    filesOf(root, join(dirname(file), path), found);
-  return found;
+function read(folder: string, file: string): string {
+  return readFileSync(join(folder, file), 'utf8');
 }

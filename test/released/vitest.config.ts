@@ -5,9 +5,10 @@ import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
 
 import { LongestFirst } from '../support/longest-first.ts';
+import { checkOut, entries, present } from './check-out.ts';
 import { releases } from './releases.ts';
 import type { TestedRelease } from './releases.ts';
-import { changedSince, checkOut, entries, present, publicTests, rewrittenBy } from './selection.ts';
+import { changedTests, publicTests } from './selection.ts';
 import type { Kind } from './selection.ts';
 
 /** Set if the current projects run too. A test that has not changed since its release then need not run twice. */
@@ -37,11 +38,11 @@ const currentArchive: Plugin = {
       : undefined,
 };
 
-function testsOf(release: TestedRelease, root: string, kind: Kind): string[] {
+function testsOf({ rewritten }: TestedRelease, root: string, kind: Kind): string[] {
+  if (rewritten !== undefined)
+    return Object.keys(rewritten).filter((file) => file.startsWith(`test/${kind}/`));
   const tests = publicTests(root, kind);
-  const next = releases[releases.indexOf(release) + 1];
-  if (next !== undefined) return rewrittenBy(next.commit, release.commit, tests);
-  return isOnlyChanged ? changedSince(release.commit, root, tests) : tests;
+  return isOnlyChanged ? changedTests(root, present, tests) : tests;
 }
 
 function project(release: TestedRelease, kind: Kind) {
@@ -60,7 +61,7 @@ function project(release: TestedRelease, kind: Kind) {
         FOLKMOOT_TEST_PROJECT: kind === 'sim' ? '2' : '3',
         // These releases' tests inject faults into the gossip thread through a preload.
         PRELOADS_IN_FOLKMOOT_THREAD: 'true',
-        FOLKMOOT_TEST_LEFT_OUT: JSON.stringify(Object.values(release.leftOut).flat()),
+        FOLKMOOT_TEST_RELEASE: release.version,
       },
       isolate: false,
       ...settings[kind],
