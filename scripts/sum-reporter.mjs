@@ -1,5 +1,5 @@
 /**
- * A vitest reporter: the sum of a run, with the names of its tests, to the file that
+ * A vitest reporter: the sum of a run, with the names and times of its tests and files, to the file that
  * FOLKMOOT_TEST_REPORT names.
  */
 
@@ -19,7 +19,7 @@ export default class SumReporter {
   onTestRunEnd(modules) {
     const sum = { passed: 0, failed: 0, skipped: 0, passes: [], failures: [], skips: [] };
     for (const module of modules) {
-      // Vitest reports the tests that the filters leave to another run as skipped.
+      // Vitest reports the tests that the filters leave out as skipped.
       for (const test of module.children.allTests()) if (this.#isSelected(test)) count(sum, test);
       // A file that could not be loaded, or a hook that failed, beside the tests.
       for (const suite of [module, ...module.children.allSuites()]) {
@@ -27,8 +27,16 @@ export default class SumReporter {
         if (errors.length > 0) addFailure(sum, nameOf(suite), errors);
       }
     }
-    writeFileSync(process.env['FOLKMOOT_TEST_REPORT'], `${JSON.stringify(sum)}\n`);
+    const report = { ...sum, files: modules.map(timeOf) };
+    writeFileSync(process.env['FOLKMOOT_TEST_REPORT'], `${JSON.stringify(report)}\n`);
   }
+}
+
+/** The time of a file includes the loading of its modules. */
+function timeOf(module) {
+  const { setupDuration, collectDuration, duration } = module.diagnostic();
+  const ms = Math.round(setupDuration + collectDuration + duration);
+  return { project: module.project.name, file: module.relativeModuleId, ms };
 }
 
 function count(sum, test) {

@@ -209,6 +209,7 @@ function finish(results) {
   };
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
+  writeFileSync(join(reports, 'times.tsv'), timesOf(all('files')));
   if (named.join() === 'property') showGuarantees(all('passes'));
   console.log();
   for (const name of all('skips')) console.log(`Skipped: ${name}`);
@@ -217,6 +218,14 @@ function finish(results) {
   for (const { name, why } of total.failures) console.log(`Failed: ${name}\n${why}`);
   console.log(line(total));
   process.exitCode = total.failed === 0 ? 0 : 1;
+}
+
+/** A line for each file, the slowest first: its seconds, its project and its path. */
+function timesOf(files) {
+  return files
+    .toSorted((one, other) => other.ms - one.ms)
+    .map(({ ms, project, file }) => `${(ms / 1_000).toFixed(1)}\t${project}\t${file}\n`)
+    .join('');
 }
 
 /** The titles of the properties that passed are the list of what Folkmoot guarantees. */
