@@ -3,7 +3,8 @@ import { delimiter, dirname, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
-import { doesIo, testFiles } from './test/support/test-files.ts';
+import { testFilesIn } from './test/support/test-files.ts';
+import type { Folder } from './test/support/test-files.ts';
 
 interface Limits {
   readonly timeoutMs: number;
@@ -16,6 +17,8 @@ interface Limits {
 }
 
 const properties = ['test/support/set-up-properties.ts', 'test/support/set-up-equality.ts'];
+const withoutIo = [...properties, 'test/support/refuse-io.ts'];
+const globalSetup = 'test/support/global-setup.ts';
 /** For what computes: all cores are busy, so that helper threads of the garbage collector only cost time. */
 const computing = ['--single-threaded-gc'];
 /** For whole clusters in one heap, where a larger nursery spares a third of the time. */
@@ -27,6 +30,13 @@ const pausing = [
   '--initial-old-space-size=1500',
 ];
 const names = ['unit', 'property', 'sim', 'integration', 'interop'];
+
+const tags = [
+  { name: 'long', description: 'Does not run in `npm test`.' },
+  { name: 'io', description: 'Uses real sockets, processes, threads or time.' },
+  { name: 'cpu', description: 'Mostly computes, and has no tight deadline.' },
+  { name: 'heavy', description: 'Fills the cores or the disk, and has deadlines.' },
+];
 
 const [source, compiled] = [`${import.meta.dirname}/src/`, `${import.meta.dirname}/build/`];
 
@@ -62,15 +72,16 @@ function isSearchable(folder: string): boolean {
   }
 }
 
-/** The files of `unit` and `property` that do I/O form the projects `unit-io` and `property-io`. */
+/** `npm test` sets this, so that Vitest does not load a file only to skip all its tests. */
+const isQuick = process.env['FOLKMOOT_TEST_QUICK'] === 'true';
+
 function filesOf(name: string): string[] {
-  const folder = folderOf(name);
-  const files = testFiles(folder, process.env['FOLKMOOT_TEST_TAG']);
-  if (folder !== 'unit' && folder !== 'property') return files;
-  return files.filter((file) => doesIo(file) === name.endsWith('-io'));
+  return testFilesIn(folderOf(name))
+    .filter((file) => file.project === name && !(isQuick && file.isLong))
+    .map(({ path }) => path);
 }
 
-const folderOf = (name: string): string => name.replace(/-io$/, '');
+const folderOf = (name: string): Folder => name.split('-')[0] as Folder;
 
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],
@@ -78,14 +89,7 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
     include: filesOf(name),
-    tags: [
-      { name: 'long', description: 'Runs in `npm run test:long`, and not in `npm test`.' },
-      {
-        name: 'heavy',
-        description:
-          'Is long, and fills the cores or the disk. Runs after the other tests with deadlines.',
-      },
-    ],
+    tags,
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.
@@ -111,13 +115,13 @@ export default defineConfig({
       project('unit', {
         // This only ends a test that hangs. On a busy machine, a second of work takes ten.
         timeoutMs: 60_000,
-        setupFiles: properties,
+        setupFiles: withoutIo,
         isolate: false,
         execArgv: computing,
       }),
       project('property', {
         timeoutMs: 480_000,
-        setupFiles: properties,
+        setupFiles: withoutIo,
         isolate: false,
         execArgv: simulating,
       }),
@@ -130,10 +134,10 @@ export default defineConfig({
       project('property-io', { timeoutMs: 480_000, setupFiles: properties }),
       // A Node.js process takes half a second of CPU time to start. Too many at once miss their deadlines.
       project('integration', { timeoutMs: 120_000, maxConcurrency: 2 }),
-      project('interop', {
-        timeoutMs: 180_000,
-        globalSetup: 'test/support/global-setup.ts',
-      }),
+      project('integration-cpu', { timeoutMs: 480_000 }),
+      project('interop', { timeoutMs: 180_000, globalSetup }),
+      project('interop-cpu', { timeoutMs: 480_000, globalSetup }),
+      project('interop-heavy', { timeoutMs: 180_000, globalSetup }),
     ],
   },
 });

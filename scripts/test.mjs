@@ -1,7 +1,7 @@
 /**
- * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--long`, it runs those with the tag,
- * and with `--all` both. Names of projects as arguments run only those. The last line is the sum,
- * `N passed, N failed`.
+ * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--all`, it runs all tests. `--long` also
+ * draws as many cases for the properties as CI does. Names of projects as arguments run only those. The last line is
+ * the sum, `N passed, N failed`.
  */
 
 import { spawn } from 'node:child_process';
@@ -19,27 +19,35 @@ import { createInterface } from 'node:readline';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
 
-const isAll = process.argv.includes('--all');
-const isLong = isAll || process.argv.includes('--long');
+const isLong = process.argv.includes('--long');
+const isAll = isLong || process.argv.includes('--all');
 /** These projects need nothing but npm packages. */
 const selfContained = /^(?:unit|property|sim|released-sim)/;
-const ifLong = (name) => (isLong ? [name] : []);
-/**
- * Stages run one after the other, so that no test with a real deadline waits for one that only computes. The tracks of
- * a stage run beside each other, and the projects of a track in order.
- */
+const ifAll = (...names) => (isAll ? names : []);
+/** The runs of Vitest, each with its projects. These share the workers, so that no core waits for a project's end. */
+const runs = {
+  cpu: ['unit', 'property', 'sim', ...ifAll('integration-cpu', 'interop-cpu')],
+  io: ['unit-io', 'property-io', 'integration'],
+  interop: ['interop'],
+  heavy: ifAll('interop-heavy'),
+  'released-sim': ifAll('released-sim'),
+  released: ifAll('released'),
+};
+/** Stages run one after the other, so that no test with a real deadline waits for one that only computes. */
 const stages = [
-  [['unit', 'property', 'sim', ...ifLong('released-sim')]],
+  ['cpu'],
+  ['released-sim'],
   // `interop` mostly waits for the timers of other programs.
-  [['unit-io', 'property-io', 'integration'], ['interop']],
+  ['io', 'interop'],
   // Beside a heavy test, a process can wait seconds for a core or the disk.
-  [[...ifLong('heavy'), ...ifLong('released')]],
+  ['heavy'],
+  ['released'],
 ];
-const projects = stages.flat(2);
+const projects = Object.values(runs).flat();
 /** The projects of `test/released/vitest.config.ts` that these names stand for. */
 const released = { released: 'integration-*', 'released-sim': 'sim-*' };
 /** Ends tests that hang. */
-const projectTimeoutMs = (isLong ? 45 : 20) * 60_000;
+const runTimeoutMs = (isAll ? 45 : 20) * 60_000;
 const reports = join(root, '.cache', 'test');
 
 /** What to end when this is interrupted. */
@@ -52,8 +60,10 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 }
 
 const named = process.argv.slice(2).filter((name) => name !== '--long' && name !== '--all');
-const isNamed = (name) => named.includes(name) || named.includes(name.replace(/-io$/, ''));
+const isNamed = (name) =>
+  named.includes(name) || named.includes(name.replace(/-(?:io|cpu|heavy)$/, ''));
 const wanted = projects.filter((name) => named.length === 0 || isNamed(name));
+const wantedIn = (run) => runs[run].filter((name) => wanted.includes(name));
 const unknown = named.filter((name) => !projects.includes(name));
 
 if (unknown.length > 0) {
@@ -67,7 +77,7 @@ if (unknown.length > 0) {
 
 function setUp() {
   const needsPeers = wanted.some((name) => !selfContained.test(name));
-  const setup = ['scripts/setup.mjs', ...(isLong ? [] : ['--quick'])];
+  const setup = ['scripts/setup.mjs', ...(isAll ? [] : ['--quick'])];
   try {
     ensurePackages();
     if (needsPeers && !show(process.execPath, setup)) return false;
@@ -82,23 +92,14 @@ function setUp() {
 async function runStages() {
   const results = [];
   for (const stage of stages) {
-    const tracks = stage.filter((names) => names.some((name) => wanted.includes(name)));
-    const runs = tracks.map((names, at) => runTrack(names, { isShownAtEnd: at > 0 }));
-    results.push(...(await Promise.all(runs)).flat());
+    const names = stage.filter((name) => wantedIn(name).length > 0);
+    const started = names.map((name, at) => runOne(name, { isShownAtEnd: at > 0 }));
+    results.push(...(await Promise.all(started)));
   }
   return results;
 }
 
-/** Runs projects one after the other. */
-async function runTrack(names, how) {
-  const results = [];
-  for (const name of names) {
-    if (wanted.includes(name)) results.push(await runProject(name, how));
-  }
-  return results;
-}
-
-async function runProject(name, how) {
+async function runOne(name, how) {
   const report = join(reports, `${name}.json`);
   const log = join(reports, `${name}.log`);
   mkdirSync(reports, { recursive: true });
@@ -106,35 +107,28 @@ async function runProject(name, how) {
   const startedAt = Date.now();
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
   const args = [...selectionOf(name), '--reporter=default', `--reporter=${reporter}`];
-  const ok = await runVitest(args, { ...how, tag: tagOf(name), report, log });
+  const ok = await runVitest(args, { ...how, report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
 }
 
-/** The tag that selects the tests of a name in `stages`. A long run repeats all properties, with more cases. */
-function tagOf(name) {
-  if (name === 'heavy') return 'heavy';
-  if (!isLong) return '!long';
-  return isAll || name.startsWith('property') ? undefined : 'long';
-}
-
-/** Returns the arguments with which Vitest runs the tests of a name in `stages`. */
+/** Returns the arguments with which Vitest selects the tests of a run. */
 function selectionOf(name) {
   if (name in released)
     return ['--config', 'test/released/vitest.config.ts', '--project', released[name]];
-  if (name === 'heavy')
-    return ['--project=integration', '--project=interop', '--tags-filter=heavy', '--maxWorkers=1'];
-  const tags = [tagOf(name) ?? []].flat();
-  if (wanted.includes('heavy')) tags.push('!heavy');
-  return ['--project', name, ...tags.map((tag) => `--tags-filter=${tag}`)];
+  return [
+    ...wantedIn(name).map((project) => `--project=${project}`),
+    ...(isAll ? [] : ['--tags-filter=!long']),
+    ...(name === 'heavy' ? ['--maxWorkers=1'] : []),
+  ];
 }
 
-async function runVitest(args, { tag, isShownAtEnd, report, log }) {
+async function runVitest(args, { isShownAtEnd, report, log }) {
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = spawn(process.execPath, [vitest, 'run', ...args], {
     cwd: root,
     env: {
-      FOLKMOOT_CASES: isLong && !isAll ? '100' : undefined,
+      FOLKMOOT_CASES: isLong ? '100' : undefined,
       ...process.env,
       // Tests bring their own certificates; reading further ones would slow down the start of every process.
       NODE_EXTRA_CA_CERTS: undefined,
@@ -144,8 +138,8 @@ async function runVitest(args, { tag, isShownAtEnd, report, log }) {
       NODE_COMPILE_CACHE: reports,
       FOLKMOOT_TEST_COMPILED: 'true',
       FOLKMOOT_TEST_ONLY_CHANGED: String(named.length === 0),
+      FOLKMOOT_TEST_QUICK: String(!isAll),
       FOLKMOOT_TEST_REPORT: report,
-      FOLKMOOT_TEST_TAG: tag,
     },
     stdio: ['ignore', isShownAtEnd ? 'pipe' : 'inherit', 'pipe'],
   });
@@ -162,7 +156,7 @@ async function runVitest(args, { tag, isShownAtEnd, report, log }) {
     console.error(why);
     killTree(child.pid);
   };
-  const timer = setTimeout(end, projectTimeoutMs, 'Ended: the project took too long.');
+  const timer = setTimeout(end, runTimeoutMs, 'Ended: the run took too long.');
   running.add(end);
   const [code] = await once(child, 'close');
   clearTimeout(timer);
@@ -190,11 +184,14 @@ function killTree(pid) {
 /** A project without a test and an error beside the tests count as failures. */
 function readReport(name, report, ok) {
   if (!existsSync(report)) {
-    const failures = [{ name: `project ${name}`, why: 'It ended without a report.' }];
+    const failures = [{ name: `run ${name}`, why: 'It ended without a report.' }];
     return { passed: 0, failed: 1, skipped: 0, failures };
   }
   const told = JSON.parse(readFileSync(report, 'utf8'));
-  const isEmpty = told.passed + told.failed + told.skipped === 0;
+  const hasFiles = (project) => told.files.some((file) => file.project === project);
+  const isEmpty =
+    told.passed + told.failed + told.skipped === 0 ||
+    !(name in released || wantedIn(name).every(hasFiles));
   return { ...told, failed: told.failed === 0 && (!ok || isEmpty) ? 1 : told.failed };
 }
 

@@ -1,6 +1,6 @@
 /** A user's program does no worse on the current build than on the last two releases. */
 // @module-tag long
-// @module-tag heavy
+// @module-tag cpu
 
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';

@@ -1,6 +1,6 @@
 /** A program that compiles with a release's declarations also compiles with the current ones. */
 // @module-tag long
-// @module-tag heavy
+// @module-tag cpu
 
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -53,7 +53,8 @@ function project(release: TestedRelease, kind: Kind) {
     test: {
       name: `${kind}-${release.version}`,
       include: testsOf(release, root, kind),
-      tags: [{ name: 'long' }, { name: 'heavy' }],
+      // Each release has its own tags.
+      strictTags: false,
       setupFiles: [join(import.meta.dirname, 'leave-out.ts')],
       server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
       env: {

@@ -1,6 +1,6 @@
 /** Each shipped alert, judged by `promtool` on what nodes have reported in a scene, beside a second, healthy cluster. */
 // @module-tag long
-// @module-tag heavy
+// @module-tag cpu
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /** The README's install and its first program, as written, in a copy of the repository. */
 // @module-tag long
-// @module-tag heavy
+// @module-tag cpu
 
 import { execFile } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';

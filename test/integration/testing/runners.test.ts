@@ -1,5 +1,5 @@
 // @module-tag long
-// @module-tag heavy
+// @module-tag cpu
 /** The simulator and real nodes work under each test runner, by the recipes of the manual. */
 
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** A request by name sends the same bytes, and its caller sees the same events, as with Node's `Agent` by address. */
+// @module-tag io
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { lookup as lookUp } from 'node:dns';

@@ -1,4 +1,5 @@
 /** A socket by name emits the same events in the same order, and carries the same bytes, as a socket by address. */
+// @module-tag io
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';

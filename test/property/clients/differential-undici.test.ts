@@ -1,4 +1,5 @@
 /** A request by name sends the same bytes, and its handler sees the same events, as with undici's `Agent` by address. */
+// @module-tag io
 
 import { text } from 'node:stream/consumers';
 import type { Duplex } from 'node:stream';

@@ -3,6 +3,7 @@
  * suffer.
  */
 // @module-tag long
+// @module-tag io
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 

@@ -1,5 +1,6 @@
 /** `folkmoot validate`, and with it everything that an agent says about its files. */
 // @module-tag long
+// @module-tag io
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

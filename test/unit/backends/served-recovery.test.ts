@@ -1,5 +1,6 @@
 /** A server from `serve` is registered again when what kept it out has ended. */
 // @module-tag long
+// @module-tag io
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -1,4 +1,5 @@
 /** What a registry on any server does about lost connections, lost entries and its own past. */
+// @module-tag io
 
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';

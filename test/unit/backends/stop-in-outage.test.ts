@@ -1,4 +1,5 @@
 // @module-tag long
+// @module-tag io
 
 import { createServer } from 'node:net';
 

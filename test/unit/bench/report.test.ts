@@ -1,5 +1,6 @@
 /** Benchmarks are run case by case, and their figures become a table and a document. */
 // @module-tag long
+// @module-tag io
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Deadlines end requests to services, and go on to the next service. */
+// @module-tag io
 
 import { get } from 'node:http';
 import type { IncomingMessage, RequestListener } from 'node:http';

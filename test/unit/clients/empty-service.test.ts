@@ -1,4 +1,5 @@
 /** Each client keeps the process running and fails fast, while its service is empty, empties and refills. */
+// @module-tag io
 
 import { once } from 'node:events';
 import { get } from 'node:http';

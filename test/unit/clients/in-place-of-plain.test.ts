@@ -1,4 +1,5 @@
 /** Agents and dispatchers stand where the plain ones can: as the global one, subclassed, made for one request, dropped. */
+// @module-tag io
 
 import { once } from 'node:events';
 import http from 'node:http';

@@ -1,4 +1,5 @@
 /** A request counts until its body ends. A cut body is the instance's failure, unless the caller has cut it. */
+// @module-tag io
 
 import { once } from 'node:events';
 import { get } from 'node:http';

@@ -1,4 +1,5 @@
 /** The store of the log example: what is written comes back, of each origin a prefix, and nothing twice. */
+// @module-tag io
 
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';

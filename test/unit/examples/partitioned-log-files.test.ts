@@ -1,4 +1,5 @@
 /** The files of examples/partitioned-log: those of 0.5.0 open whole, and a bad one is reported. */
+// @module-tag io
 
 import * as fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Two copies of examples/partitioned-log scan their files only if their records differ. */
+// @module-tag io
 
 import * as fs from 'node:fs/promises';
 import { tmpdir } from 'node:os';

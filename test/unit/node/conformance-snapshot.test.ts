@@ -1,4 +1,5 @@
 /** Go's tests of a node that starts from its snapshot, with nodes on a network in memory. */
+// @module-tag io
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

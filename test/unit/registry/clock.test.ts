@@ -1,4 +1,5 @@
 /** What the registry's own clock does when the machine's time is set. */
+// @module-tag io
 
 import { afterEach, expect, it, vi } from 'vitest';
 

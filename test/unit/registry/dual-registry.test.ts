@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { Deferred } from '../../../src/model/deferred.ts';

@@ -1,4 +1,5 @@
 /** The snapshot on a real disk: what is there afterwards, and with which permissions. */
+// @module-tag io
 
 import { execFileSync } from 'node:child_process';
 import {

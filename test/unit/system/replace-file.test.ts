@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { execFileSync } from 'node:child_process';
 import {
   mkdtempSync,

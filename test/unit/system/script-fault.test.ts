@@ -1,4 +1,5 @@
 /** Scripts as Windows saves them, and such as name an interpreter that is not there. */
+// @module-tag io
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

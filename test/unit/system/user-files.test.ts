@@ -1,5 +1,6 @@
 /** Files as people and their editors save them: the same value as a clean one, or a word on what is the matter. */
 // @module-tag long
+// @module-tag io
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 /** When deadlines are judged, if this process stands still at whatever point. */
+// @module-tag io
 
 import { expect, it, vi } from 'vitest';
 

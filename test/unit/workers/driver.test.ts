@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { describe, expect, it } from 'vitest';
 
 import { processNow } from '../../../src/system/process-now.ts';

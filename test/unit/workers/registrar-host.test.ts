@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { describe, expect, it } from 'vitest';
 
 import type { RegistrarReply, RegistrarRequest } from '../../../src/checks/registrar-protocol.ts';

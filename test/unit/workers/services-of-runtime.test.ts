@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { rawReplica } from '../../../src/catalogue/replica.ts';

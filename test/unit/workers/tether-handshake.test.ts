@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { describe, expect, it } from 'vitest';
 
 import type { Input } from '../../../src/core/input.ts';

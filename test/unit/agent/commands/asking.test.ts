@@ -1,4 +1,5 @@
 // @module-tag long
+// @module-tag io
 
 import { from, NEVER, of, Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { waitFor } from '../../../support/wait-for.ts';

@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { expect, it } from 'vitest';
 
 import { optionError } from '../../../../src/model/option-error.ts';

@@ -1,4 +1,5 @@
 /** Files and directories of configuration, as they are found on the disk. */
+// @module-tag io
 
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** The file of registrations, and what is done with one that cannot be used. */
+// @module-tag io
 
 import {
   appendFileSync,

@@ -1,4 +1,5 @@
 /** The tags file on the disk: what a Go agent wrote, and what it is left. */
+// @module-tag io
 
 import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

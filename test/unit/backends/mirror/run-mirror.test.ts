@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { Subject } from 'rxjs';
 import { afterEach, assert, beforeEach, describe, expect, it } from 'vitest';
 

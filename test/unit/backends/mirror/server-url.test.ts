@@ -1,4 +1,5 @@
 /** What the commands make of a server's URL, and of the variables of its own tool. */
+// @module-tag io
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

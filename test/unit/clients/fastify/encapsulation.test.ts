@@ -1,4 +1,5 @@
 /** The Fastify plugin within other plugins, below prefixes, and on servers of HTTP/2. */
+// @module-tag io
 
 import { get as getByHttp } from 'node:http';
 

@@ -1,4 +1,5 @@
 /** The Fastify plugin, with servers that really listen. */
+// @module-tag io
 
 import cluster from 'node:cluster';
 import { get as getByHttp } from 'node:http';

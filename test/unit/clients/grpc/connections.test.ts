@@ -1,4 +1,5 @@
 /** The state of a gRPC channel follows its connections, also while the registry does not change. */
+// @module-tag io
 
 import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';

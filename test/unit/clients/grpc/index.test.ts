@@ -1,4 +1,5 @@
 /** The resolver for grpc-js, with real servers and clients of a service made by hand. */
+// @module-tag io
 
 import { status } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';

@@ -1,4 +1,5 @@
 /** The strategies of the gRPC client, with real servers. */
+// @module-tag io
 
 import { status } from '@grpc/grpc-js';
 import type { Client } from '@grpc/grpc-js';

@@ -1,4 +1,5 @@
 /** Situations in which the agents for `node:http` must do no worse than Node's own agents. */
+// @module-tag io
 
 import { once } from 'node:events';
 import http from 'node:http';

@@ -1,4 +1,5 @@
 /** Requests by node:http and node:https to services, over real connections. */
+// @module-tag io
 
 import { once } from 'node:events';
 import { get } from 'node:http';

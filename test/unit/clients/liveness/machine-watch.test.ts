@@ -1,4 +1,5 @@
 /** What a client concludes if something accepts connections at the gossip port of a silent node. */
+// @module-tag io
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 /** When a silent request makes its client ping the instance's node, and when the request is ended. */
+// @module-tag io
 
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';

@@ -1,5 +1,6 @@
 /** A connection attempt that has outlasted the default timeout still follows the registry. */
 // @module-tag long
+// @module-tag io
 
 import { once } from 'node:events';
 import { get } from 'node:http';

@@ -1,5 +1,6 @@
 /** What each client does with real connections to an instance whose node does not answer pings. */
 // @module-tag long
+// @module-tag io
 
 import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';

@@ -1,5 +1,6 @@
 /** `connect` and `createSocket` of `folkmoot/net`, with real sockets. */
 // @module-tag long
+// @module-tag io
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** Reads that are sent to a further instance while no answer comes, by undici and by `node:http`. */
+// @module-tag io
 
 import type { ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';

@@ -1,4 +1,5 @@
 /** Situations in which the undici client must do no worse than undici's own `Agent`. */
+// @module-tag io
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createServer as createTlsServer } from 'node:https';

@@ -1,4 +1,5 @@
 /** Requests to services through what people compose with undici's dispatchers. */
+// @module-tag io
 
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';

@@ -1,4 +1,5 @@
 /** What requests by undici do when instances refuse, break, or are not there. */
+// @module-tag io
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

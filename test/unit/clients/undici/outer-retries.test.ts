@@ -1,4 +1,5 @@
 /** Retries by undici's own retry handler: where they go, and what limits them. */
+// @module-tag io
 
 import { Agent, interceptors, request, RetryAgent } from 'undici';
 import type { Dispatcher } from 'undici';

@@ -1,4 +1,5 @@
 /** Requests by undici and by fetch to services, over real connections. */
+// @module-tag io
 
 import type { RequestListener } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';

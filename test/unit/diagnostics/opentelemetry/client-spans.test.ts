@@ -1,4 +1,5 @@
 /** Spans of the clients' requests, with real servers. */
+// @module-tag io
 
 import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';

@@ -1,4 +1,5 @@
 /** A key leads to the same server for every reader, through suspicions, outages, restarts and mirrors. */
+// @module-tag io
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 

@@ -1,3 +1,5 @@
+// @module-tag io
+
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 

@@ -1,4 +1,5 @@
 /** The keyring file: read as Go reads it, written as Go writes it, but whole at every moment. */
+// @module-tag io
 
 import {
   chmodSync,

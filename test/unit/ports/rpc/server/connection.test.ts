@@ -1,4 +1,5 @@
 /** How a connection reads and writes, on a socket whose kernel is played by the test. */
+// @module-tag io
 
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';

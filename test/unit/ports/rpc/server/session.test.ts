@@ -1,4 +1,5 @@
 /** What the server does with one client's requests, beyond what was recorded of Go agents. */
+// @module-tag io
 
 import { Observable, Subject, of } from 'rxjs';
 import { describe, expect, it } from 'vitest';
