@@ -1,4 +1,4 @@
-/** The checker of `test/checker` for a long time, on all its subjects at once. docs/internals/CHECKER.md describes it. */
+/** The checker of `test/checker` for a long time, on all its subjects at once. docs/internals/TESTING.md describes it. */
 
 import { check } from '../test/checker/check.ts';
 import type { Outcome } from '../test/checker/check.ts';

@@ -1,6 +1,6 @@
 /**
  * Counts the tests of each Go package that have a counterpart in Folkmoot. Deliberate differences are read
- * from comments in the tests. The tests that do not apply are read from CONFORMANCE.md.
+ * from comments in the tests. The tests that do not apply are read from TESTING.md.
  */
 
 import { readFileSync, readdirSync } from 'node:fs';
@@ -13,10 +13,10 @@ export const goTests = JSON.parse(
   readFileSync(join(root, 'test/unit/conformance/go-tests.json'), 'utf8'),
 ) as Readonly<Record<string, readonly string[]>>;
 
-const page = readFileSync(join(root, 'docs/internals/CONFORMANCE.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/internals/TESTING.md'), 'utf8');
 
 /** The Go tests without a counterpart, from the first column of the table "Not applicable". */
-export const notApplicable = (page.split('\n## Not applicable\n')[1] ?? '')
+export const notApplicable = (page.split('\n### Not applicable\n')[1]?.split('\n#')[0] ?? '')
   .split('\n')
   .flatMap((row) => row.split(' | ')[0]?.match(/\bTest\w+/g) ?? []);
 
