@@ -46,6 +46,7 @@ export async function demo(options: DemoOptions): Promise<void> {
     for (const { name, child } of cluster.servers) {
       print('demo', `${name} is process ${child.pid}: kill -9 ${child.pid} if you like`);
     }
+    print('demo', 'press Ctrl+C to end the demo, and to check that no record is lost');
     await Promise.race([interrupted, cluster.firstRecord()]);
     const chaos = options.isChaotic ? cluster.chaos() : undefined;
     await Promise.race([interrupted, options.ended(options.seconds * 1_000)]);

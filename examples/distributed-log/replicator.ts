@@ -31,8 +31,11 @@ export class Replicator {
     this.#copies = copies;
   }
 
-  /** Runs until `signal` aborts or a request fails. The next run continues after the last stored record. */
-  async replicate(peer: Peer, signal: AbortSignal): Promise<void> {
+  /**
+   * Runs until `signal` aborts or a request fails. The next run continues after the last stored record. `onConnect` is
+   * called at the peer's first answer.
+   */
+  async replicate(peer: Peer, signal: AbortSignal, onConnect?: () => void): Promise<void> {
     this.#copies.join(peer.origin);
     signal.addEventListener('abort', () => {
       this.#copies.leave(peer.origin);
@@ -42,6 +45,7 @@ export class Replicator {
       const records = await this.#ask(peer, signal);
       signal.throwIfAborted();
       this.#store.take(records);
+      if (!this.#connected.has(peer.origin)) onConnect?.();
       this.#connected.add(peer.origin);
     }
   }

@@ -52,8 +52,10 @@ export async function startServer(options: LogServerOptions): Promise<LogServer>
   // Follow unhealthy and draining servers too, because they may have the only copy of a record.
   registry.follow('log', ({ node: peer, address, port, meta: { origin } }, signal) => {
     if (!isOrigin(origin)) return undefined;
-    console.log(`replicates from ${peer}`);
-    return replicator.replicate({ origin, url: urlOf(address, port) }, signal);
+    return replicator.replicate({ origin, url: urlOf(address, port) }, signal, () => {
+      console.log(`replicates from ${peer}`);
+      signal.addEventListener('abort', () => console.log(`stops replicating from ${peer}`));
+    });
   });
 
   const isHandedOver = (): boolean =>

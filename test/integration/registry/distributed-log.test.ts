@@ -82,6 +82,30 @@ describe('the distributed log', () => {
     },
   );
 
+  it(
+    'says who stops replicating from a killed server, and how to end it',
+    { tags: 'long' },
+    async () => {
+      await using demo = runExample();
+      const lastWords = () =>
+        ['log-1', 'log-3'].map(
+          (name) =>
+            demo.lines.findLast(
+              (line) => line.includes(`  ${name} `) && line.endsWith('from log-2'),
+            ) ?? '',
+        );
+      const allSay = (text: string) => () => lastWords().every((line) => line.includes(text));
+      await waitFor(() => demo.text().includes('press Ctrl+C to end'), { deadlineMs: 60_000 });
+      await waitFor(allSay('replicates from'));
+      process.kill(Number(/log-2 is process (\d+)/.exec(demo.text())?.[1]), 'SIGKILL');
+      await waitFor(allSay('stops replicating from'));
+      demo.signal('SIGINT');
+      await demo.ended;
+      expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
+      expect(lastWords().filter((line) => line.includes('stops replicating'))).toHaveLength(2);
+    },
+  );
+
   it('prints its usage', async () => {
     await using help = runExample('--help');
     await help.ended;
