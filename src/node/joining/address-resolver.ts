@@ -21,6 +21,8 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
+  /** Set if the cause is known, so that the general advice about host names would mislead. */
+  readonly remedy?: string | undefined;
   /** Set if the DNS look-up itself failed, so it is unknown whether the host name exists. */
   readonly isInconclusive?: true;
 }
@@ -101,7 +103,8 @@ async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promi
   // Do not send such a text to a DNS server. It is often a URL or a setting, which might contain a secret.
   if (literal === undefined && !hostName.test(host)) {
     const address = shownAddress(wanted.address);
-    return { targets: [], unknown: [{ address, text: `${address} is no host name` }] };
+    const text = `${address} is no host name`;
+    return { targets: [], unknown: [{ address, text, remedy: urlRemedy(wanted.address) }] };
   }
   const own = (): Promise<readonly string[]> =>
     literal === undefined ? resolver.ips(host) : Promise.resolve([literal]);
@@ -170,7 +173,18 @@ function parseAddress(address: unknown): WantedAddress {
   if (wanted !== undefined) return wanted;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port' or an IPv6 address, if wanted after 'name/'.";
-  throw optionError('addresses', shownValue(address), remedy);
+  throw optionError('addresses', shownValue(address), urlRemedy(address) ?? remedy);
+}
+
+/** Names the cause if an invalid address is a URL. Returns `undefined` for any other value. */
+export function urlRemedy(address: unknown): string | undefined {
+  if (typeof address !== 'string' || !/^\s*[a-z][\w+.-]*:\/\//i.test(address)) return undefined;
+  return 'It is a URL: give only the host and its gossip port, such as 10.0.0.1:7946.';
+}
+
+/** Appends a remedy to the description of a failure, if there is one. */
+export function withRemedy(text: string, remedy: string | undefined): string {
+  return remedy === undefined ? text : `${text}. ${remedy}`;
 }
 
 function readAddress(address: string): WantedAddress | undefined {

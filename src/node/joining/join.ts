@@ -12,9 +12,9 @@ import type { FailedAddress } from '../api.ts';
 import type { ResolvedOptions } from '../options/options.ts';
 
 /** Creates the report for an address whose host name could not be resolved. */
-export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddress {
+export function unknownAddress({ address, text, remedy }: UnresolvedAddress): FailedAddress {
   const reason = 'address-unknown';
-  return { address, dialled: undefined, reason, text, remedy: remedies[reason] };
+  return { address, dialled: undefined, reason, text, remedy: remedy ?? remedies[reason] };
 }
 
 /**

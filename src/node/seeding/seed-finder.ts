@@ -6,11 +6,12 @@ import type { JoinTarget } from '../../core/input.ts';
 import { formatAddress } from '../../model/address.ts';
 import { shuffle } from '../../model/random.ts';
 import { processNow } from '../../system/process-now.ts';
+import { shownAddress } from '../../system/secrets.ts';
 import type { OpenResolver } from '../../seeds/name-resolver.ts';
 import type { Seeker, SeedSource } from '../../seeds/source.ts';
 import { abortable } from '../abort.ts';
-import { isJoinable, resolveInBatches } from '../joining/address-resolver.ts';
-import type { Resolution } from '../joining/address-resolver.ts';
+import { isJoinable, resolveInBatches, urlRemedy } from '../joining/address-resolver.ts';
+import type { Resolution, UnresolvedAddress } from '../joining/address-resolver.ts';
 
 export interface SeedFinder {
   readonly name: string;
@@ -51,9 +52,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       };
       const options = { portDefault, signal, resolver, lookUpTarget, ipsMax: Infinity };
       for await (const slice of slicesOf(answer, signal)) {
-        const unknown = slice
-          .filter((address) => !isJoinable(address))
-          .map((address) => ({ address: clipped(address), text: 'it is no address' }));
+        const unknown = slice.filter((address) => !isJoinable(address)).map(noAddress);
         if (unknown.length > 0) yield { targets: [], unknown };
         for await (const batch of resolveInBatches(slice.filter(isJoinable), options)) {
           // Shuffle, so that nodes that start together do not all dial the same member.
@@ -113,6 +112,9 @@ export function snapshotFinder(
 }
 
 /** Shortens and escapes an invalid seed for the log. The seed might be long or contain control characters. */
-function clipped(text: string): string {
-  return JSON.stringify(text.slice(0, 80));
+function noAddress(seed: string): UnresolvedAddress {
+  const remedy = urlRemedy(seed);
+  // A URL can contain a password.
+  const shown = remedy === undefined ? seed : shownAddress(seed);
+  return { address: JSON.stringify(shown.slice(0, 80)), text: 'it is no address', remedy };
 }

@@ -7,7 +7,13 @@ import type { OptionTable } from '../../model/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';
-import { hasUsableHost, hostOf, shownSeed } from '../joining/address-resolver.ts';
+import {
+  hasUsableHost,
+  hostOf,
+  shownSeed,
+  urlRemedy,
+  withRemedy,
+} from '../joining/address-resolver.ts';
 
 /**
  * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, or earlier
@@ -124,9 +130,8 @@ function checked(source: SeedSource): SeedSource {
     const words = await source.lookUp(signal, seeker);
     if (words.length === 0 || words.some(hasUsableHost)) return words;
     const shown = words.slice(0, wordsShownMax).map(shownAddress).join(' ').slice(0, 80);
-    throw new Error(
-      `its answer has no address, and begins with ${shown.replaceAll(/\p{Cc}/gu, ' ')}`,
-    );
+    const text = `its answer has no address, and begins with ${shown.replaceAll(/\p{Cc}/gu, ' ')}`;
+    throw new Error(withRemedy(text, urlRemedy(words[0])));
   };
   return { ...source, lookUp };
 }
@@ -147,5 +152,5 @@ function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] 
 function noSeed(seed: unknown): Error {
   const remedy =
     "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";
-  return optionError('seeds', shownValue(seed), remedy);
+  return optionError('seeds', shownValue(seed), urlRemedy(seed) ?? remedy);
 }

@@ -1,6 +1,7 @@
 /** Records the look-ups and dials of one source of seeds, for `stats()` and the log. */
 
 import { formatAddress } from '../../model/address.ts';
+import { withRemedy } from '../joining/address-resolver.ts';
 import type { Resolution, ResolvedTarget } from '../joining/address-resolver.ts';
 import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../joining/join.ts';
@@ -81,12 +82,19 @@ export class SeedRecord {
     };
   }
 
+  /** The failures that no warning has named. A failed look-up and a refusal have warnings of their own. */
+  get quietFailures(): readonly FailedAddress[] {
+    const { error, failures } = this.stats;
+    return error === undefined ? failures.filter(({ reason }) => !refusals.has(reason)) : [];
+  }
+
   /** Records the result of a look-up. `error` is set if the look-up failed. */
   lookedUp({ targets, unknown }: Resolution, error: string | undefined): void {
     this.#counts.lookUps += 1;
     this.#found = new Set(targets.map(({ target }) => formatAddress(target)));
     this.#unknown = unknown.slice(0, seedsShownMax).map(unknownAddress);
-    this.#error = error ?? (targets.length === 0 ? unknown[0]?.text : undefined);
+    const cause = targets.length === 0 ? unknown[0] : undefined;
+    this.#error = error ?? (cause && withRemedy(cause.text, cause.remedy));
     this.#isLookUpInconclusive =
       error !== undefined || unknown.some(({ isInconclusive }) => isInconclusive);
     if (this.#error !== undefined) this.#counts.lookUpFailures += 1;

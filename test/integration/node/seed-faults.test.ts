@@ -1,6 +1,10 @@
 /** Seeds that are mistyped, that cannot run, or that belong to another cluster. */
 // @module-tag long
 
+import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
 import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
@@ -63,6 +67,25 @@ it('the log and the statistics show no secret of a seed', async () => {
     { error: 'the command ended with exit code 1: cannot use --password … http://a/?k=…' },
   ]);
   expect(JSON.stringify([warnings, stats])).not.toContain('hush');
+});
+
+it('a URL with a path is refused as a seed, with the cause', async () => {
+  await expect(embed('a', { seeds: ['http://127.0.0.1:7946/'] })).rejects.toThrow('It is a URL');
+});
+
+it('the default logger names a seed that is an HTTP port', async () => {
+  await using web = createHttpServer().listen(0, '127.0.0.1');
+  await once(web, 'listening');
+  const seed = `127.0.0.1:${(web.address() as AddressInfo).port}`;
+  const program = `
+    import { createNode } from 'folkmoot';
+    await createNode({ bind: '127.0.0.1:0', seeds: ['${seed}'] });`;
+  await using child = new Child({
+    command: process.execPath,
+    args: ['--input-type=module', '--eval', program],
+  });
+  await waitFor(() => child.text().includes('no seed could be joined'));
+  expect(child.lines).toEqual([expect.stringContaining(seed)]);
 });
 
 const encryptKey = Buffer.alloc(16, 1);
