@@ -1,6 +1,6 @@
 /** A node that no seed lets join says which seeds failed, and why. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { NodeOptions } from '../../src/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
@@ -46,6 +46,21 @@ it.each([[[]], [['new']], [['up']], [['off', 'up:1', 'up']]])(
     expect(await warningsOf({ seeds })).toEqual([]);
   },
 );
+
+it('the members in a snapshot are not reported, because nobody has typed them', async () => {
+  const warn = vi.fn<() => void>();
+  const logger = { debug: () => undefined, info: () => undefined, warn, error: warn };
+  const node = { snapshot: '/snapshot', logger };
+  const cluster = await startCluster({ nodes: 2, node }, () => undefined);
+  await cluster.run(5_000);
+  cluster.crash('n1');
+  cluster.crash('n2');
+  cluster.restart('n1');
+  await cluster.run(15_000);
+  const { seeds } = await cluster.until(cluster.node('n1').stats());
+  expect(seeds).toMatchObject([{ source: 'snapshot', failures: [expect.anything()] }]);
+  expect(warn).not.toHaveBeenCalled();
+});
 
 it.each(['http://up:7946', 'http://up:7946/'])('join says that %s is a URL', async (url) => {
   const cluster = await startCluster({ nodes: 1, join: false }, () => undefined);

@@ -113,6 +113,12 @@ describe.concurrent('a command', () => {
 });
 
 describe.concurrent('an agent', () => {
+  it('warns of a failed seed only in its own words', async () => {
+    await using agent = await startOurAgent({ config: { retry_join: ['127.0.0.1:1'] } });
+    await agent.says('Join failed: 127.0.0.1:1');
+    expect(agent.text).not.toContain('no seed could be joined');
+  });
+
   it('names a provider that it lacks, joins by the other seeds, and has the doctor report on them', async () => {
     await using crew = new Crew();
     const seed = crew.add(await embed('seed'));
