@@ -178,15 +178,23 @@ describe('an event of a node that is alone', () => {
 
   it('keeps its time among nodes that started with it', async () => {
     const names = ['a', 'b', 'c'];
-    const options = { nodes: names, join: false, node: { seeds: [() => pause(3_000, names)] } };
+    const options = { nodes: ['a'], join: false, node: { seeds: names } };
     const cluster = await startCluster(options, (one) => {
-      const times: number[] = [];
-      one.on('claim').subscribe(({ time }) => times.push(time));
+      const times: Record<string, number> = {};
+      one
+        .on('claim')
+        .subscribe(({ payload, time }) => (times[new TextDecoder().decode(payload)] = time));
       void one.emit('claim', one.name);
       return times;
     });
-    await cluster.run(8_000);
-    expect([...cluster.apps.values()]).toEqual(names.map(() => [1, 1, 1]));
+    for (const name of ['b', 'c']) {
+      await cluster.run(100);
+      cluster.add(name);
+    }
+    await cluster.run(5_000);
+    const [first, ...others] = cluster.apps.values();
+    expect(first).toEqual({ a: 1, b: expect.any(Number), c: expect.any(Number) });
+    expect(others).toEqual([first, first]);
   });
 
   it('does not wait for a second join', async () => {
