@@ -32,8 +32,8 @@ const aboutTheMachine = new Set([
   'test/support/ports.ts',
 ]);
 
-/** These folders hold what is under test, or are the same for all releases. */
-const notOfTheTests = ['src', 'build', 'dist', 'node_modules', '.cache'];
+/** These folders hold the product and what is generated from it, or are the same for all releases. */
+const notOfTheTests = ['src', 'build', 'dist', 'docs/api', 'node_modules', '.cache'];
 
 const isIn = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 

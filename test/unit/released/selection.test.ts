@@ -29,7 +29,7 @@ describe('a released test', () => {
     import type { Shape } from '../support/shape.ts';
     open(new URL(\`../fixtures/\${name}.json\`, import.meta.url), '../../docs/', 'guides/READ.md');
     compile(join(root, 'examples/tsconfig.json'));
-    expect(size).toBe(1n);`;
+    expect(sizeOf('api')).toBe(1n);`;
   const release = {
     [test]: code,
     'package-lock.json': '{ "version": "0.7.0" }',
@@ -40,6 +40,7 @@ describe('a released test', () => {
     'test/fixtures/answer.json': '1',
     'docs/guides/READ.md': 'npm install folkmoot-0.7.0.tgz',
     'docs/guides/UNREAD.md': 'one',
+    'docs/api/README.md': 'one',
     'examples/tsconfig.json': '{}',
     'examples/example.mts': 'one();',
   };
@@ -66,6 +67,7 @@ describe('a released test', () => {
       'the product': { 'src/index.ts': 'two();' },
       'a comment': { [test]: `// A comment.\n${code}` },
       'a type': { 'test/support/shape.ts': 'type Shape = 2;' },
+      "the API's reference": { 'docs/api/README.md': 'two' },
       'another page': { 'docs/guides/UNREAD.md': 'two' },
       'the version': {
         'package-lock.json': '{ "version": "0.8.0" }',
