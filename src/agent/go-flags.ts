@@ -2,8 +2,9 @@
 
 import type { Option } from 'commander';
 
+import { booleanOf } from '../model/boolean-text.ts';
 import { FolkmootError } from '../model/error.ts';
-import { booleanOf, isHelpFlag, readFlags } from './read-flags.ts';
+import { isHelpFlag, readFlags } from './read-flags.ts';
 
 /**
  * Reorders the arguments: the flags, then `--`, then the positional arguments. An unknown flag that follows a

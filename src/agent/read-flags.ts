@@ -26,9 +26,3 @@ export function* readFlags(
 export function isHelpFlag(flag: string | undefined): boolean {
   return flag === 'h' || flag === 'help';
 }
-
-/** Reads the spellings of a boolean that Go's `flag` package accepts. Returns `undefined` for any other text. */
-export function booleanOf(text: string): boolean | undefined {
-  if (/^(?:1|t|true)$/i.test(text)) return true;
-  return /^(?:0|f|false)$/i.test(text) ? false : undefined;
-}

@@ -1,5 +1,6 @@
 /** The seed source `provider=k8s`, which finds pods by a selector. The syntax follows HashiCorp's go-discover. */
 
+import { booleanOf } from '../model/boolean-text.ts';
 import { optionError } from '../model/option-error.ts';
 import { checked, matching, parseOptions, string } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
@@ -23,10 +24,13 @@ const keys = {
   },
   label_selector: { initial: '', parse: string() },
   field_selector: { initial: '', parse: string() },
-  // These are the words of Go's `strconv.ParseBool`, in any case.
   host_network: {
     initial: '',
-    parse: matching(/^(?:1|t|true|0|f|false|)$/i, 'Use true or false.', shownValue),
+    parse: checked<string>(
+      (text) => text === '' || booleanOf(String(text)) !== undefined,
+      'Use true or false.',
+      shownValue,
+    ),
   },
   port: {
     initial: '',
@@ -56,7 +60,7 @@ export function kubernetesSource(
     fieldSelector: values.field_selector,
   };
   const choice = {
-    isHostNetwork: /^[1t]/i.test(values.host_network),
+    isHostNetwork: booleanOf(values.host_network) === true,
     port: parsePort(values.port),
   };
   const retryAfter = new RetryAfter(processNow);

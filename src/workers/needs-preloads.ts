@@ -11,12 +11,23 @@ import { constants } from 'node:crypto';
 import dns from 'node:dns/promises';
 import tls from 'node:tls';
 
+import { booleanOf } from '../model/boolean-text.ts';
+import { optionError } from '../model/option-error.ts';
+
 type Certificates = (kind: 'default' | 'bundled' | 'extra') => readonly string[];
 
-/** `flags` are those of the process. They reach the thread anyway. */
+const variable = 'PRELOADS_IN_FOLKMOOT_THREAD';
+
+/**
+ * `flags` are those of the process. They reach the thread anyway.
+ *
+ * @throws FolkmootError `ERR_OPTION` if the variable that overrides the decision is no boolean.
+ */
 export function needsPreloads(flags: readonly string[]): boolean {
-  const chosen = process.env['PRELOADS_IN_FOLKMOOT_THREAD'];
-  if (chosen === 'true' || chosen === 'false') return chosen === 'true';
+  const text = process.env[variable] ?? '';
+  const chosen = booleanOf(text);
+  if (chosen !== undefined) return chosen;
+  if (text !== '') throw optionError(variable, text, 'Give true or false.');
   try {
     return !(hasOwnFunctions() && hasOwnDefaults(flags) && hasOwnCertificates());
   } catch {

@@ -3,6 +3,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
+import { booleanOf } from '../../model/boolean-text.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -35,6 +36,8 @@ const commonSettings = [
   'ttlMs',
   'connectTimeoutMs',
 ];
+
+const bareBoolean = /(?<=^|&)(?:tls|skipVerify)(?=&|$)/g;
 
 /** The variables for these settings apply to every URL, as they did in 0.5.0. */
 const forAnyCluster = ['ca', 'token', 'user', 'password'];
@@ -73,7 +76,8 @@ export class ServerUrl {
       text,
     );
     const { hosts, path = '', query = '' } = match?.groups ?? {};
-    this.#query = new Map(new URLSearchParams(query));
+    // A boolean without `=` is on, as a flag is.
+    this.#query = new Map(new URLSearchParams(query.replaceAll(bareBoolean, '$&=true')));
     this.#rules = rules;
     this.#environment = environment;
     this.#log = log;
@@ -102,25 +106,23 @@ export class ServerUrl {
     const isNamed =
       this.get('servers') !== undefined &&
       this.hosts.every((host) => configured.hosts.includes(host));
-    const asksForTls = this.#asksForTls(isNamed);
+    const chosen = this.#query.get('tls') ? this.#flag('tls') : undefined;
+    const asksForTls = chosen === undefined && this.#asksForTls(isNamed);
     if (this.get('servers') !== undefined && !isNamed) {
       const shared = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
       this.#environment = Object.fromEntries(shared.map((name) => [name, environment[name]]));
     }
     const followsVariables = isNamed || (isBare && rules.isTlsByFiles !== true);
     const isImplied = this.has('ca') || this.has('cert') || (followsVariables && asksForTls);
-    this.isTls = this.has('tls') ? this.get('tls') === 'true' : isImplied;
-    if (!this.isTls && parseFlag(this.#query.get('tls')) !== false) {
-      if (this.has('tls')) log?.warn({ reason: 'only tls=true turns it on' }, 'TLS is off');
-      if (asksForTls) this.#withholdSecrets();
-    }
+    this.isTls = chosen ?? isImplied;
+    if (!this.isTls && asksForTls) this.#withholdSecrets();
     this.#warnOfDifferences(environment);
   }
 
   /** Whether the variables ask for TLS. `isNamed` says that they name the hosts of this URL. */
   #asksForTls(isNamed: boolean): boolean {
     const servers = this.#variable('servers') ?? '';
-    if (servers.includes('https://') || parseFlag(this.#variable('tls')) === true) return true;
+    if (servers.includes('https://') || this.#flag('tls') === true) return true;
     if (this.#rules.isTlsByFiles !== true || (isNamed && servers.includes('://'))) return false;
     const file = this.#variable('ca') ?? this.#variable('cert');
     return this.#flag('plain') === false || file !== undefined;
@@ -222,18 +224,20 @@ export class ServerUrl {
       given({ ca: await ca?.(), cert: await cert?.(), key: await key?.(), servername, skipVerify });
   }
 
+  /** Returns a boolean setting. An empty one counts as unset. @throws FolkmootError `ERR_OPTION`. */
   #flag(name: string): boolean | undefined {
-    return parseFlag(this.get(name));
+    const inUrl = this.#query.get(name);
+    const text = inUrl || this.#variable(name);
+    if (text === undefined) return undefined;
+    const value = booleanOf(text);
+    if (value !== undefined) return value;
+    const source = inUrl ? name : this.#rules.variables[name];
+    throw urlError(`${source}=${text}`, 'is not valid: give true or false.');
   }
 
   #nameOf(name: string): string {
     return this.has(name) ? `The setting ${name}` : `$${this.#rules.variables[name]}`;
   }
-}
-
-/** Reads a boolean in the spellings of Go's tools. */
-function parseFlag(text = ''): boolean | undefined {
-  return /^(?:[01tf]|true|false)$/i.test(text) ? /^[1t]/i.test(text) : undefined;
 }
 
 /** Parses a variable such as `ETCDCTL_ENDPOINTS`. A Unix socket stands for this machine. */

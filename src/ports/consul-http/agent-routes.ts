@@ -7,7 +7,7 @@ import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
 import { Answer } from './answer.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { ConsulError, demandDatacenter } from './consul-request.ts';
+import { ConsulError, demandDatacenter, flagOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { consulMetrics } from './metrics-answer.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
@@ -43,7 +43,7 @@ export const agentRoutes: Routes<AgentRoute> = {
     method: 'PUT',
     run: async ({ query }, { node }, name) => {
       const { known } = await withConsulErrors(() =>
-        node.forceLeave(name, { prune: query.has('prune') }),
+        node.forceLeave(name, { prune: flagOf(query, 'prune') }),
       );
       if (!known) throw new ConsulError(500, `agent: No node found with name '${name}'`);
     },
@@ -85,7 +85,8 @@ async function refuseExternal(): Promise<never> {
 /** Lists the members. With `?wan`, each name gets the suffix `.<datacenter>`, as in Consul's WAN pool. */
 function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
   refuseFilter(query);
-  const suffix = query.get('wan') ? `.${datacenter}` : '';
+  // Consul ignores `?wan` without a value.
+  const suffix = query.get('wan') && flagOf(query, 'wan') ? `.${datacenter}` : '';
   return node.members$
     .getSnapshot()
     .map((member) => ({ ...memberShape(member, datacenter), Name: member.name + suffix }));

@@ -10,7 +10,7 @@ import type { Answer } from './answer.ts';
 import { filterOf } from './filter-and-sort.ts';
 import { parse } from './body-fields.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { booleanOf, ConsulError, waitMsOf } from './consul-request.ts';
+import { ConsulError, flagOf, waitMsOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import { withConsulErrors } from './node-errors.ts';
@@ -82,8 +82,7 @@ function hashOf(value: object): string {
  */
 async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Promise<void> {
   const service = serviceOfDefinition(parse(body), cluster);
-  const replace = query.get('replace-existing-checks');
-  const isReplaced = replace === '' || booleanOf(replace) === true;
+  const isReplaced = flagOf(query, 'replace-existing-checks');
   const { own } = cluster.registry;
   await withConsulErrors(async () => {
     await own.put(service, { keepChecks: !isReplaced });
@@ -118,7 +117,5 @@ async function maintainNode({ query }: ApiRequest, { registry }: ConsulCluster):
 
 function enableOf(query: URLSearchParams): boolean {
   if (!query.has('enable')) throw new ConsulError(400, 'Missing value for enable');
-  const isOn = booleanOf(query.get('enable'));
-  if (isOn !== undefined) return isOn;
-  throw new ConsulError(400, 'Invalid value for enable');
+  return flagOf(query, 'enable', 'enable');
 }

@@ -1,5 +1,6 @@
 /** The requests to Consul's HTTP API, and the query parameters that all endpoints share. */
 
+import { booleanOf } from '../../model/boolean-text.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
 
 /** An error response. The message matches Consul's message, because some clients parse error messages. */
@@ -58,11 +59,16 @@ function wholeOf(text: string): number | undefined {
   return /^\d{1,20}$/.test(text) ? Number(text) : undefined;
 }
 
-/** Parses a boolean as Go does. A parameter without a value is `true`. Returns `undefined` for invalid text. */
-export function booleanOf(text: string | null): boolean | undefined {
-  if (text === null) return false;
-  if (['', '1', 't', 'T', 'true', 'TRUE', 'True'].includes(text)) return true;
-  return ['0', 'f', 'F', 'false', 'FALSE', 'False'].includes(text) ? false : undefined;
+/**
+ * Reads a boolean parameter. It is `false` if it is missing, and `true` if it has no value.
+ *
+ * @throws ConsulError 400
+ */
+export function flagOf(query: URLSearchParams, name: string, shown = `?${name}`): boolean {
+  const text = query.get(name) ?? 'false';
+  const value = text === '' || booleanOf(text);
+  if (value === undefined) throw new ConsulError(400, `Invalid value for ${shown}`);
+  return value;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { listOfTexts } from './filter-and-sort.ts';
 import { isIn, membersIn } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { booleanOf, ConsulError, wanted } from './consul-request.ts';
+import { flagOf, wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import type { ReadRoute, Routes } from './route.ts';
 
@@ -35,8 +35,7 @@ export const healthRoutes: Routes<ReadRoute> = {
 };
 
 function entries(...[name, query, cluster]: Parameters<ReadRoute>): ReturnType<ReadRoute> {
-  const mustPass = booleanOf(query.get('passing'));
-  if (mustPass === undefined) throw new ConsulError(400, 'Invalid value for ?passing');
+  const mustPass = flagOf(query, 'passing');
   const list = listOfTexts(query, cluster, filterFields.entry);
   const instances = (): readonly ServiceInstance[] =>
     cluster.instances(name).filter(isIn(cluster, query));

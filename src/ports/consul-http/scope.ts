@@ -2,7 +2,8 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 
-import { booleanOf, ConsulError } from './consul-request.ts';
+import { booleanOf } from '../../model/boolean-text.ts';
+import { ConsulError } from './consul-request.ts';
 
 interface Selector {
   readonly lacking: string;

@@ -35,6 +35,16 @@ const register = (body: object) =>
 
 const serviceOf = async (id: string) => JSON.parse((await ask(`agent/service/${id}`)).text);
 
+it.each([
+  ['PUT', 'agent/force-leave/nobody', 'prune'],
+  ['PUT', 'agent/service/register', 'replace-existing-checks'],
+  ['GET', 'agent/members', 'wan'],
+])('refuses %s %s with a misspelt ?%s', async (method, path, name) => {
+  const init = { method, ...(method === 'PUT' && { body: '{ "Name": "misspelt" }' }) };
+  const text = `Invalid value for ?${name}`;
+  expect(await ask(`${path}?${name}=ture`, init)).toMatchObject({ status: 400, text });
+});
+
 describe('a blocking query for changes', () => {
   /** The next answer that differs, well before the test runs out of time. */
   const next = async (path: string, change: () => Promise<unknown>) => {

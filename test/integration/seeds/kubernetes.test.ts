@@ -74,7 +74,7 @@ describe('the settings of provider=k8s', () => {
     ],
     ['kubeconfig', 'config', 'exec=kubectl get pods'],
     ['namespace', '../secrets', 'lowercase letters, digits and hyphens'],
-    ['host_network', 'yes', 'Use true or false.'],
+    ['host_network', 'maybe', 'Use true or false.'],
     ['port', '65536', 'from 1 to 65535'],
   ])('refuse %s=%s at the start', (key, value, text) => {
     expect(() => kubernetesSource(new Map([[key, value]]))).toThrow(

@@ -96,6 +96,7 @@ describe('a preload', () => {
     { does: 'sets a curve', code: "tls.DEFAULT_ECDH_CURVE = 'X25519';", runs: true },
     { does: 'only traces look-ups', code: `${wrap} dns.lookup.__original = lookup;`, runs: false },
     { does: 'is kept out by the variable', code: wrap, chosen: 'false', runs: false },
+    { does: 'is let in by another spelling', code: '', chosen: 'True', runs: true },
     {
       does: 'defeats the comparison',
       code: 'dns.lookup.toString = () => { throw 1; };',
@@ -110,6 +111,20 @@ describe('a preload', () => {
     const env = { PRELOADS_IN_FOLKMOOT_THREAD: chosen };
     expect(project.node(['-r', './own.cjs', 'app.mjs'], env)).toBe(
       `${runs ? 'again\n' : ''}alive from a file\n`,
+    );
+  });
+
+  it('is not decided by a misspelt variable', () => {
+    using project = new HostProject({
+      ...files,
+      'app.mjs': `
+        import { createNode } from 'folkmoot';
+        await createNode({ bind: '127.0.0.1:0' }).catch(({ code, message }) => console.log(code, message));
+        process.exit();`,
+    });
+    const env = { PRELOADS_IN_FOLKMOOT_THREAD: 'ture' };
+    expect(project.node(['-r', './my agent.cjs', 'app.mjs'], env)).toMatch(
+      /^ERR_OPTION .*PRELOADS_IN_FOLKMOOT_THREAD.*'ture'. Give true or false/,
     );
   });
 

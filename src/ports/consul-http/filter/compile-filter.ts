@@ -4,7 +4,8 @@ import { compileMatch } from '../../../checks/body-match.ts';
 import { errorMessage } from '../../../model/error-message.ts';
 import { compilingSteps } from '../../../wire/compiling-steps.ts';
 import { consulHttpLimits } from '../consul-http-limits.ts';
-import { booleanOf, ConsulError } from '../consul-request.ts';
+import { booleanOf } from '../../../model/boolean-text.ts';
+import { ConsulError } from '../consul-request.ts';
 import type { FilterFields, FieldType } from './filter-fields.ts';
 import { parseFilter } from './parse-filter.ts';
 import type { Expression, Match, MatchOperator } from './parse-filter.ts';
@@ -153,7 +154,7 @@ function positiveTest({ kind }: FieldType, match: Match, steps: Steps): Test {
     return (value) => textOf(value).includes(wanted);
   }
   if (kind === 'text') return (value) => textOf(value) === wanted;
-  const converted = kind === 'integer' ? integerOf(wanted) : booleanOf(wanted || null);
+  const converted = kind === 'integer' ? integerOf(wanted) : booleanOf(wanted);
   if (converted !== undefined && wanted !== '') return (value) => value === converted;
   const parser = kind === 'integer' ? 'ParseInt' : 'ParseBool';
   const reason = `strconv.${parser}: parsing "${wanted}": invalid syntax`;

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { ServerUrl } from '../../../../src/backends/mirror/server-url.ts';
 import type { Variables } from '../../../../src/backends/mirror/server-url.ts';
@@ -13,7 +13,7 @@ import { servers } from '../../../../src/backends/mirror/servers.ts';
 import { keptWarnings } from '../../../support/kept-log.ts';
 
 function parse(text: string, environment: Variables): ServerUrl {
-  return new ServerUrl(text, servers[text.replace(/:.*/, '')]!, environment);
+  return new ServerUrl(text, servers[text.replace(/:.*/s, '')]!, environment);
 }
 
 it.each<[string, Variables, string, boolean]>([
@@ -44,7 +44,10 @@ const secrets = {
 it.each<[string, Variables, 'withheld' | 'encrypted' | 'plain']>([
   ['consul://a', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
   ['consul://a', { CONSUL_HTTP_ADDR: 'https://b' }, 'withheld'],
-  ['consul://a?tls=yes', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
+  ['consul://a?tls=', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
+  ['consul://a?tls=', {}, 'plain'],
+  ['consul://a?tls&dc=b', {}, 'encrypted'],
+  ['consul://a?tls=true', { CONSUL_HTTP_SSL: 'overridden' }, 'encrypted'],
   ['consul://a', { CONSUL_HTTP_ADDR: 'https://b', CONSUL_HTTP_SSL: 'false' }, 'withheld'],
   ['consul://a?tls=false', { CONSUL_HTTP_SSL: 'true' }, 'plain'],
   ['consul://a?tls=true', { CONSUL_HTTP_SSL: 'true' }, 'encrypted'],
@@ -120,14 +123,43 @@ it('only warns of an empty token file in a variable', async () => {
   expect(warnings).toHaveLength(1);
 });
 
-it.each([
-  ['1', 1],
-  ['yes', 1],
-  ['false', 0],
-])('leaves TLS off for tls=%s, with %i warnings', (value, count) => {
-  const { warnings, logger } = keptWarnings();
-  const { isTls } = new ServerUrl(`consul://?tls=${value}`, servers['consul']!, {}, logger);
-  expect([isTls, warnings.length]).toEqual([false, count]);
+const on = ['true', 'True', 'TRUE', 't', '1', 'yes', 'Y', 'on', 'true\r'];
+const off = ['false', 'False', 'FALSE', 'f', '0', 'no', 'N', 'off', ' false'];
+
+const isTls = async (text: string, variables: Variables = {}) => parse(text, variables).isTls;
+const verifies = async (text: string, variables: Variables = {}) =>
+  (await (await parse(text, variables).tls())?.())?.skipVerify === false;
+
+describe.each<[string, (value: string) => Promise<boolean>]>([
+  ['tls', (value) => isTls(`consul://a?tls=${value}`)],
+  ['skipVerify', async (value) => !(await verifies(`etcd://a?tls=1&skipVerify=${value}`))],
+  ['CONSUL_HTTP_SSL', (value) => isTls('consul', { CONSUL_HTTP_SSL: value })],
+  [
+    'CONSUL_HTTP_SSL_VERIFY',
+    (value) => verifies('consul://?tls=1', { CONSUL_HTTP_SSL_VERIFY: value }),
+  ],
+  [
+    'ETCDCTL_INSECURE_TRANSPORT',
+    async (value) =>
+      !(await isTls('etcd', { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_INSECURE_TRANSPORT: value })),
+  ],
+  [
+    'ETCDCTL_INSECURE_SKIP_TLS_VERIFY',
+    async (value) =>
+      !(await verifies('etcd://?tls=1', { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: value })),
+  ],
+])('the boolean %s', (name, read) => {
+  it('means the same in every spelling', async () => {
+    expect(await Promise.all(on.map(read))).toEqual(on.map(() => true));
+    expect(await Promise.all(off.map(read))).toEqual(off.map(() => false));
+  });
+
+  it('is refused if it is misspelt', async () => {
+    await expect(read('ture')).rejects.toMatchObject({
+      code: 'ERR_OPTION',
+      message: `'${name}=ture' is not valid: give true or false.`,
+    });
+  });
 });
 
 it('reads renewed files, and prefers a parameter to a variable', async () => {

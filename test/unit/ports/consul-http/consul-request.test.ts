@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { consistencyOf, waitOf } from '../../../../src/ports/consul-http/consul-request.ts';
+import { consistencyOf, flagOf, waitOf } from '../../../../src/ports/consul-http/consul-request.ts';
 
 const query = (text: string): URLSearchParams => new URLSearchParams(text);
 
@@ -29,6 +29,17 @@ describe('a question with an index', () => {
   ])('?%s is refused', (text, message) => {
     expect(() => waitOf(query(text))).toThrow(expect.objectContaining({ status: 400, message }));
   });
+});
+
+it.each([
+  ['', false],
+  ['prune', true],
+  ['prune=True', true],
+  ['prune=yes', true],
+  ['prune=false', false],
+  ['prune=0', false],
+])('the boolean in ?%s is %s', (text, value) => {
+  expect(flagOf(query(text), 'prune')).toBe(value);
 });
 
 it('a request may ask for stale or for consistent data, but not for both', () => {
