@@ -36,6 +36,11 @@ interface Published {
 
 /** Changes within this time are handled together, so that a burst causes one placement and one write. */
 const batchMs = 20;
+/**
+ * A review looks at every partition, and its claim makes every other server do so too. So the time between two reviews
+ * grows with their number, and a stream of moves takes the same CPU time at any `count`. It stays far below `settleMs`.
+ */
+const reviewedPerMs = 16;
 const retries = { firstMs: 500, maxMs: 30_000 };
 
 export class Ownership {
@@ -46,6 +51,7 @@ export class Ownership {
   /** Set while a drain waits for the hand-over. */
   #handedOver: Deferred | undefined;
   #cancelReview: (() => void) | undefined;
+  #reviewedAt = -Infinity;
   #hasJoined = false;
   #hasFirstPartitions = false;
   #restartMs = 0;
@@ -112,9 +118,12 @@ export class Ownership {
   }
 
   #schedule(): void {
-    if (this.#subscription.closed) return;
-    this.#cancelReview ??= this.#options.clock.after(batchMs, () => {
+    if (this.#subscription.closed || this.#cancelReview !== undefined) return;
+    const { clock, count } = this.#options;
+    const restMs = Math.ceil(this.#reviewedAt + count / reviewedPerMs - clock.now());
+    this.#cancelReview = clock.after(Math.max(batchMs, restMs), () => {
       this.#cancelReview = undefined;
+      this.#reviewedAt = clock.now();
       this.#review();
     });
   }
