@@ -43,12 +43,15 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   await withConsulErrors(() => registry.own.putCheck(serviceId, check));
 }
 
-/** Removes a check, if it exists. As in Consul, removing a maintenance check turns maintenance mode off. */
+/**
+ * Removes a check, if it exists. As in Consul, removing a maintenance check turns maintenance mode off. A client can
+ * also register a check with such an id, as the Consul backend does.
+ */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
   await withConsulErrors(async () => {
     if (id === '_node_maintenance') await registry.own.maintenance(false, '');
-    else if (serviceId === undefined) await registry.own.removeCheck(id);
+    else if (serviceId === undefined || registry.own.check(id)) await registry.own.removeCheck(id);
     else await registry.registrations.get(serviceId)?.maintenance(false);
   });
 }

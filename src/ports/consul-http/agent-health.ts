@@ -58,7 +58,10 @@ function worst(statuses: readonly Health[]): Health {
 
 function healthOf(instance: ServiceInstance, { context }: ConsulCluster) {
   const checks = [...nodeRecordChecks(instance.node, context), ...serviceChecks(instance, context)];
-  const statuses = checks.map(({ Type, Status }) => (Type === 'maintenance' ? Type : Status));
+  // Consul recognises maintenance by the id of a check, whatever its type.
+  const statuses = checks.map(({ CheckID, Status }) =>
+    /^_(?:node_maintenance$|service_maintenance:)/.test(CheckID) ? 'maintenance' : Status,
+  );
   return {
     AggregatedStatus: worst(statuses),
     Service: agentServiceShape(instance),
