@@ -132,14 +132,6 @@ export class ServiceRegistry implements FolkmootRegistry {
     return this.#parts.view.index.instancesOf(service);
   }
 
-  /**
-   * All tags of a service's instances, or `undefined` if the service has no instances. Returns the same array until the
-   * set of tags changes.
-   */
-  tagsOf(service: string): readonly string[] | undefined {
-    return this.#parts.view.index.summaryOf(service)?.tags;
-  }
-
   /** All instances that a node offers, healthy or not. */
   offeredBy(node: string): readonly ServiceInstance[] {
     return this.#parts.view.index.offeredBy(node);

@@ -17,15 +17,39 @@ const headers = { 'X-Consul-Token': consulToken };
 /** What `scripts/setup.mjs` found. */
 export const consulPeer = peerRecords.find(({ id }) => id === 'consul');
 
-export class ConsulServer implements AsyncDisposable {
+/** Consul's HTTP API at a port of loopback. */
+export class ConsulApi {
   readonly port: number;
+
+  constructor(port: number) {
+    this.port = port;
+  }
+
+  get url(): string {
+    return `http://${ip}:${this.port}`;
+  }
+
+  async get(path: string): Promise<unknown> {
+    const response = await fetch(`${this.url}/v1/${path}`, { headers });
+    return response.json();
+  }
+
+  async put(path: string, body?: object): Promise<number> {
+    const sent = body === undefined ? {} : { body: JSON.stringify(body) };
+    const response = await fetch(`${this.url}/v1/${path}`, { method: 'PUT', headers, ...sent });
+    await response.text();
+    return response.status;
+  }
+}
+
+export class ConsulServer extends ConsulApi implements AsyncDisposable {
   /** The gossip of its LAN pool. */
   readonly lanPort: number;
   readonly #args: readonly string[];
   #child: Child | undefined;
 
   private constructor(port: number, lanPort: number, args: readonly string[]) {
-    this.port = port;
+    super(port);
     this.lanPort = lanPort;
     this.#args = args;
   }
@@ -59,10 +83,6 @@ export class ConsulServer implements AsyncDisposable {
     return consul;
   }
 
-  get url(): string {
-    return `http://${ip}:${this.port}`;
-  }
-
   get child(): Child | undefined {
     return this.#child;
   }
@@ -85,18 +105,6 @@ export class ConsulServer implements AsyncDisposable {
   /** Ends it at once: it loses all that it knew. */
   async kill(): Promise<void> {
     await this.#child?.kill();
-  }
-
-  async get(path: string): Promise<unknown> {
-    const response = await fetch(`${this.url}/v1/${path}`, { headers });
-    return response.json();
-  }
-
-  async put(path: string, body?: object): Promise<number> {
-    const sent = body === undefined ? {} : { body: JSON.stringify(body) };
-    const response = await fetch(`${this.url}/v1/${path}`, { method: 'PUT', headers, ...sent });
-    await response.text();
-    return response.status;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

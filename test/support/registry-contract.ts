@@ -51,6 +51,8 @@ export interface Contract {
   readonly title: string;
   readonly start: () => Promise<World>;
   readonly hasServer: boolean;
+  /** The length of the id in the widest record. Default 200. */
+  readonly wideIdLength?: number;
   /** Whether the tests cannot run here. */
   readonly skip?: boolean;
   /** Tests of its own, in the same world. */
@@ -63,7 +65,7 @@ export const offeringProcess = fileURLToPath(new URL('offering-process.mjs', imp
 const deadlineMs = 40_000;
 
 export function describeRegistry(contract: Contract): void {
-  const { title, start, hasServer, skip = false, also } = contract;
+  const { title, start, hasServer, wideIdLength = 200, skip = false, also } = contract;
   describe.skipIf(skip)(`a registry on ${title}`, () => {
     let world: World;
     let a: Registry;
@@ -120,7 +122,7 @@ export function describeRegistry(contract: Contract): void {
       const pairs = Array.from({ length: 64 }, (_, index) => [`key-${index}`, `value ü ${index}`]);
       const fields = {
         service: 'Shop/node_exporter.v2',
-        id: 'i'.repeat(200),
+        id: 'i'.repeat(wideIdLength),
         tags: ['Primary', 'x'.repeat(1_024), 'Primary'],
         meta: { ...Object.fromEntries(pairs), long: 'ä'.repeat(400) },
         taggedAddresses: { grpc: { address: 'grpc://10.1.2.3:9000', port: 9_000 } },

@@ -7,7 +7,7 @@ import { connectZooKeeper } from 'folkmoot/zookeeper';
 
 import { certificates } from './certificates.ts';
 import { consulToken } from './consul-server.ts';
-import type { ConsulServer } from './consul-server.ts';
+import type { ConsulApi } from './consul-server.ts';
 import { etcdLogin } from './etcd-server.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { World } from './registry-contract.ts';
@@ -22,7 +22,10 @@ export const zooKeeperAccess = { user: 'registry', password: 'of services', tls 
 /** A world with a server. Disposing of it ends that server. */
 export type ServerWorld = Required<World> & { readonly gate: TcpGate };
 
-export async function consulWorld(consul: ConsulServer, token = consulToken): Promise<ServerWorld> {
+export async function consulWorld(
+  consul: ConsulApi & Server,
+  token = consulToken,
+): Promise<ServerWorld> {
   const gate = await TcpGate.inFrontOf(consul.port);
   const options = { url: `http://127.0.0.1:${gate.port}`, token };
   return worldOf(consul, gate, { module: 'folkmoot/consul', connect: connectConsul, options });

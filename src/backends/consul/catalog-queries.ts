@@ -41,11 +41,15 @@ export class CatalogQueries {
   /** Repeats a blocking query until a request fails. Passes the first result and each changed result to `take`. */
   follow(query: Query, signal: AbortSignal, take: (value: unknown) => void): Promise<never> {
     const { sink, now, pause } = this.#options;
+    let before: string | undefined;
     return followQuery({
       ask: (index) => this.#ask(query, index, signal),
       take: ({ text }, isBack) => {
         signal.throwIfAborted();
-        if (isBack) sink.restarted();
+        // Since Consul 1.10, the agent answers a blocking read of a service from its own view, whose index can be lower
+        // than that of a plain read. The other queries stand for data that they do not show, so there each fall counts.
+        if (isBack && (text !== before || query.path[1] !== 'service')) sink.restarted();
+        before = text;
         take(jsonOf(text));
       },
       now,

@@ -11,8 +11,11 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The delay between two reads during a full refresh. A full refresh reads all watched services one by one. */
-const turnMs = 20;
+/**
+ * The rate limit of the reads that refresh all services, as a token bucket. It gains a token every `tokenMs`. The
+ * burst lets a single change arrive at once, and the rate bounds what a busy datacenter costs.
+ */
+export const refreshLimit = { tokenMs: 20, tokensMax: 200 };
 
 /** Maximum length of the list of names in a filter. The filter is part of a URL, and servers reject long URLs. */
 const filterLengthMax = 2_000;
@@ -44,11 +47,12 @@ export class SharedWatch {
   /** Maps each watched service to the nodes that run it, or to `undefined` if the service has not been read yet. */
   #nodes = new Map<string, ReadonlySet<string> | undefined>();
   #fingerprints: Fingerprints | undefined;
-  /** Service names by state: to be read now (`#due`), to be read later (`#waiting`), or being read (`#reading`). */
+  /** Service names by state: to be read first (`#due`), within the rate limit (`#waiting`), or being read (`#reading`). */
   readonly #due = new Set<string>();
   readonly #waiting = new Set<string>();
   readonly #reading = new Set<string>();
-  #isTakingTurns = false;
+  #tokens = refreshLimit.tokensMax;
+  #isRefilling = false;
 
   constructor(options: SharedWatchOptions) {
     this.#options = options;
@@ -122,14 +126,18 @@ export class SharedWatch {
     // Wait for the first response to the health check query. That response is the baseline for detecting changes.
     // If a service were read earlier, a change to its checks could go unnoticed.
     if (this.#fingerprints === undefined) return;
-    for (const name of this.#due) {
-      if (this.#reading.size >= readsMax) break;
-      if (this.#reading.has(name)) continue;
-      this.#due.delete(name);
-      this.#waiting.delete(name);
-      if (this.#nodes.has(name)) this.#read(name).catch(failed);
+    for (const names of [this.#due, this.#waiting]) {
+      const isLimited = names === this.#waiting;
+      for (const name of names) {
+        if (this.#reading.size >= readsMax || (isLimited && this.#tokens === 0)) return;
+        if (this.#reading.has(name)) continue;
+        this.#due.delete(name);
+        this.#waiting.delete(name);
+        if (!this.#nodes.has(name)) continue;
+        if (isLimited) this.#spendToken().catch(failed);
+        this.#read(name).catch(failed);
+      }
     }
-    if (!this.#isTakingTurns && this.#waiting.size > 0) this.#takeTurns().catch(failed);
   }
 
   async #read(name: string): Promise<void> {
@@ -143,20 +151,19 @@ export class SharedWatch {
     this.#run();
   }
 
-  async #takeTurns(): Promise<void> {
+  /** Takes a token. Then refills the bucket, unless an earlier call still does. */
+  async #spendToken(): Promise<void> {
     const { pause, signal } = this.#options;
-    this.#isTakingTurns = true;
-    // A Set iterator also visits names that are added during the loop.
-    for (const name of this.#waiting) {
-      this.#waiting.delete(name);
-      this.#due.add(name);
+    const { tokenMs, tokensMax } = refreshLimit;
+    this.#tokens -= 1;
+    if (this.#isRefilling) return;
+    this.#isRefilling = true;
+    while (this.#tokens < tokensMax) {
+      await pause(tokenMs, signal);
+      this.#tokens += 1;
       this.#run();
-      // Wait before adding the next service, so that `#due` stays short. `#due` also receives urgent reads, after a
-      // health check changes. Those reads must not wait behind a full refresh.
-      do await pause(turnMs, signal);
-      while (this.#due.has(name));
     }
-    this.#isTakingTurns = false;
+    this.#isRefilling = false;
   }
 }
 

@@ -6,9 +6,12 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { filterOf, listOfTexts } from './filter-and-sort.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
+import { parsedEntry } from './entry-texts.ts';
+import type { Test } from './filter/compile-filter.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import type { ReadRoute, Routes } from './route.ts';
-import { catalogServiceShape, metaOf, nodeServiceShape, nodeShape } from './shapes.ts';
+import { metaOf, nodeServiceShape, nodeShape } from './shapes.ts';
+import type { catalogServiceShape } from './shapes.ts';
 
 export const catalogRoutes: Routes<ReadRoute> = {
   'catalog/nodes': (_, query, cluster) => {
@@ -21,15 +24,15 @@ export const catalogRoutes: Routes<ReadRoute> = {
   'catalog/services': (_, query, cluster) => {
     const test = filterOf(query, filterFields.catalogService);
     return {
-      // With `?node-meta` or `?filter`, a change of any instance or node can affect the response.
-      key: query.has('node-meta') || test !== undefined ? 'all' : 'services',
-      read: () => {
+      key: 'services',
+      read: async () => {
+        const instances = () => cluster.allInstances().filter(isIn(cluster, query));
+        const listed = test === undefined ? instances() : await passing(test, instances, cluster);
         // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
         const hasServers =
           test === undefined && cluster.members.some(({ tags }) => hasMeta(tags, query));
         const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
-        for (const instance of cluster.allInstances().filter(isIn(cluster, query))) {
-          if (test?.(catalogServiceShape(instance, cluster.context)) === false) continue;
+        for (const instance of listed) {
           const all = tagsByName.get(instance.service) ?? new Set();
           for (const tag of instance.tags) all.add(tag);
           tagsByName.set(instance.service, all);
@@ -72,6 +75,18 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
 };
+
+/** Filters instances by their cached entries. Each registration wakes the list, and to build all entries is slow. */
+async function passing(
+  test: Test,
+  instances: () => readonly ServiceInstance[],
+  { texts }: ConsulCluster,
+): Promise<readonly Pick<ServiceInstance, 'service' | 'tags'>[]> {
+  const entries = (await texts.catalog.of(instances)).map(parsedEntry).filter(test);
+  return (entries as readonly ReturnType<typeof catalogServiceShape>[]).map(
+    ({ ServiceName, ServiceTags }) => ({ service: ServiceName, tags: ServiceTags }),
+  );
+}
 
 /** Returns a function that lists a member's services. The function applies the URL parameter `filter`. */
 function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {

@@ -1,6 +1,6 @@
 /** The view of the cluster that the HTTP endpoints read. The view also holds the indexes for blocking queries. */
 
-import { Subscription } from 'rxjs';
+import { from as fromPromise, Subscription } from 'rxjs';
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import type { Member } from '../../model/member.ts';
@@ -23,7 +23,6 @@ import type { ListTexts } from './list-texts.ts';
 import { OpenResponses } from './open-responses.ts';
 import { OwnServices } from './own-services.ts';
 import { ResponseCache } from './response-cache.ts';
-import { ServiceList } from './service-list.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
 
@@ -53,7 +52,6 @@ export class ConsulCluster {
   readonly scriptChecks: boolean;
   readonly emptyKv: boolean;
   readonly #subscription = new Subscription();
-  readonly #serviceList: ServiceList;
   /** The address and metadata of each member as JSON, for detecting changes. */
   readonly #nodes = new Map<string, string>();
 
@@ -86,7 +84,7 @@ export class ConsulCluster {
     this.texts = listTexts(this.context);
     this.cache = new ResponseCache(this.indexes, this.context.own);
     for (const member of node.members.values()) this.#note(member, member.status);
-    this.#serviceList = new ServiceList(registry);
+    this.#subscription.add(fromPromise(node.closed).subscribe(() => this.close()));
     this.#subscription.add(
       registry.changed$.subscribe((services) => this.#servicesChanged(services)),
     );
@@ -147,17 +145,21 @@ export class ConsulCluster {
   /**
    * Waits until the index of `key` is higher than `wait.after`. See {@link Indexes.passes} for the details.
    *
-   * @throws ConsulError 429 if too many requests are already waiting.
+   * @throws ConsulError 429 if too many requests are already waiting. 503 if no change can arrive any more.
    */
   async passes(key: string, wait: Wait, signal: AbortSignal): Promise<void> {
-    if (this.indexes.waiting < consulHttpLimits.waitersMax) {
-      return this.indexes.passes(key, wait, signal);
+    if (this.indexes.waiting >= consulHttpLimits.waitersMax) {
+      throw new ConsulError(429, `More than ${consulHttpLimits.waitersMax} requests wait already`);
     }
-    throw new ConsulError(429, `More than ${consulHttpLimits.waitersMax} requests wait already`);
+    if (!this.#subscription.closed) await this.indexes.passes(key, wait, signal);
+    if (this.node.state === 'shutdown') throw new ConsulError(503, 'The node has ended');
+    if (this.#subscription.closed) throw new ConsulError(503, 'The handler is closed');
   }
 
+  /** Stops following the node, and ends all waits. */
   close(): void {
     this.#subscription.unsubscribe();
+    this.indexes.wakeAll();
   }
 
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
@@ -196,7 +198,6 @@ export class ConsulCluster {
           ? changes.flatMap(({ before, now = before }) => [...this.#keysOfHealth(now?.node ?? '')])
           : changes.flatMap(keysOfChange);
       for (const key of ofChanges) keys.add(key);
-      if (this.#serviceList.isChangedBy(service, changes)) keys.add('services');
     }
     if (keys.size > 0) this.indexes.touch(keys);
   }

@@ -92,6 +92,11 @@ export class Indexes {
     });
   }
 
+  /** Ends all waits. */
+  wakeAll(): void {
+    for (const waiters of this.#waiters.values()) for (const wake of waiters) wake();
+  }
+
   get waiting(): number {
     return this.#waiting;
   }

@@ -25,9 +25,12 @@ export function keysOfHealth({ service, node }: ServiceOfNode): readonly string[
   return ['all', 'checks', `checks/${node}`, `health/${service}`];
 }
 
-/** The keys of all blocking queries whose responses contain this instance. */
+/**
+ * The keys of all blocking queries whose responses contain this instance. As in Consul, the list of services wakes too,
+ * even if it stays the same: clients that cannot watch each service take that as the signal to read them again.
+ */
 export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
-  return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
+  return [...keysOfHealth(offer), 'services', `service/${offer.service}`, `offers/${offer.node}`];
 }
 
 /** The fields that no response shows, that never change, or whose changes wake the queries through the node's record. */

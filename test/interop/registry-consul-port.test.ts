@@ -1,0 +1,17 @@
+/** The Consul backend on Folkmoot's own port for Consul's clients: it keeps all that it keeps on Consul. */
+
+import { sharedConsulTests } from '../support/consul-contract.ts';
+import { ConsulPortAgent } from '../support/consul-port-agent.ts';
+import { describeRegistry } from '../support/registry-contract.ts';
+import { consulWorld } from '../support/server-worlds.ts';
+
+let agent: ConsulPortAgent;
+
+describeRegistry({
+  title: "Folkmoot's port for Consul's clients",
+  start: async () => consulWorld((agent = await ConsulPortAgent.start())),
+  hasServer: true,
+  // The backend repeats the id in each check, and all of that must fit into one record of the agent.
+  wideIdLength: 150,
+  also: (registries) => sharedConsulTests(() => agent, registries),
+});
