@@ -179,11 +179,12 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the probes by {{ $labels.instance }} get no answer.'
 
-      # A node that has ended in a running process reports that it is not ready, and no health score.
+      # A node that has ended in a running process is not ready, and counts no member, not even itself.
+      # Through OpenTelemetry, its gauges do not vanish, but become 0.
       - alert: FolkmootNodeUnhealthy
         expr: >
           min_over_time(folkmoot_health_score[5m]) > 0 or changes(folkmoot_health_score[15m]) >= 5
-          or folkmoot_ready == 0 unless folkmoot_health_score
+          or folkmoot_ready == 0 unless ignoring (status) folkmoot_members > 0
         for: 5m
         labels:
           severity: warning

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
+import { DataPointType, MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
 import { createNode, formatAddress, readinessOf } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { createConsulHandler } from 'folkmoot/consul-http';
@@ -66,6 +66,28 @@ class Reader extends MetricReader {
       return dataPoints.map(({ value }) => Number(value)).reduce((a, b) => a + b);
     });
   }
+}
+
+/** Returns a function that collects the gauges, and names them as Prometheus does. */
+function gaugesThroughOpenTelemetry(
+  node: FolkmootNode,
+): () => Promise<ReadonlyMap<string, number>> {
+  const reader = new Reader();
+  exportMetrics(node, new MeterProvider({ readers: [reader] }).getMeter('test'));
+  return async () => {
+    const { scopeMetrics } = (await reader.collect()).resourceMetrics;
+    const series = new Map<string, number>();
+    for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) {
+      if (metric.dataPointType !== DataPointType.GAUGE) continue;
+      for (const { attributes, value } of metric.dataPoints) {
+        const labels = Object.entries(attributes).map(
+          ([label, text]) => `${label.replace('.', '_')}="${String(text)}"`,
+        );
+        series.set(`${metric.descriptor.name.replace('.', '_')}{${labels.join()}}`, value);
+      }
+    }
+    return series;
+  };
 }
 
 it('every reader shows that a node has lost its name', async () => {
@@ -137,6 +159,28 @@ describe('a node that its program has shut down', () => {
     },
   );
 
+  it.each([
+    ['node', 'health/service/web?index=$index', 'The node has ended'],
+    ['node', 'catalog/nodes?index=$index', 'The node has ended'],
+    ['node', 'event/list?index=$index', 'The node has ended'],
+    ['node', 'kv/key?index=$index', 'The node has ended'],
+    ['node', 'agent/service/web?hash=$contenthash', 'The node has ended'],
+    ['handler', 'health/service/web?index=$index', 'The handler is closed'],
+  ])('ends a blocking query with its %s: %s', async (what, query, text) => {
+    const node = await start('web');
+    await (await createRegistry(node)).register({ service: 'web', port: 80 });
+    const handler = await createConsulHandler(node, { emptyKv: true });
+    const base = `${await urlOf(createServer(handler))}/v1/`;
+    const { headers } = await fetch(base + query.replace(/\?.*/, ''));
+    const url = base + query.replace(/\$(\w+)/, (_, name) => headers.get(`x-consul-${name}`)!);
+    const waiting = fetch(url);
+    await waitFor(async () => (await metricsText(node)).text.includes('requests_waiting 1'));
+    await (what === 'node' ? node.shutdown() : handler.close());
+    for (const response of [await waiting, await fetch(url)]) {
+      expect([response.status, await response.text()]).toEqual([503, text]);
+    }
+  });
+
   it("fails the liveness probe of the Deployment's program", async () => {
     const root = new URL('../../../', import.meta.url);
     const manifest = readFileSync(new URL('packaging/kubernetes/deployment.yaml', root), 'utf8');
@@ -167,12 +211,17 @@ describe('a node that its program has shut down', () => {
     expect(statuses).toEqual([200, 503]);
   });
 
-  it.skipIf(promtool?.status !== 'ready')('raises an alert, and hides no outage', async () => {
+  it.skipIf(promtool?.status !== 'ready').each([
+    ['Prometheus', (node: FolkmootNode) => async () => valuesIn((await metricsText(node)).text)],
+    ['OpenTelemetry', gaugesThroughOpenTelemetry],
+  ])('raises an alert through %s, and hides no outage', async (_, readerOf) => {
     const node = await start('web');
     await (await createRegistry(node)).register({ service: 'web', port: 80 });
-    const before = valuesIn((await metricsText(node)).text);
+    const read = readerOf(node);
+    const before = await read();
     await node.shutdown();
-    const after = valuesIn((await metricsText(node)).text);
+    await read();
+    const after = await read();
     const input = Array.from(before, ([series, value]) => ({
       series,
       values: `${value}x2 ${after.has(series) ? `${after.get(series)}x40` : 'stale'}`,
@@ -185,6 +234,16 @@ describe('a node that its program has shut down', () => {
       '',
     );
   });
+});
+
+it.skipIf(promtool?.status !== 'ready')('a node that is not ready yet has not ended', () => {
+  const input = Object.entries({
+    folkmoot_ready: 0,
+    folkmoot_health_score: 0,
+    'folkmoot_members{status="alive"}': 1,
+    'folkmoot_members{status="failed"}': 0,
+  }).map(([series, value]) => ({ series, values: `${value}x40` }));
+  expect(judge(input, 9, { 'ALERTS{alertname="FolkmootNodeUnhealthy"}': [] })).toBe('');
 });
 
 it.each(['replicated-log', 'partitioned-log'])(
