@@ -62,18 +62,22 @@ export class HolderTable {
     this.#peers = peers;
     const changed: number[] = [];
     for (const [partition, copies] of touched) {
-      const before = usableProcessesOf(this.copiesOf(partition));
+      const before = this.copiesOf(partition).filter(isUsable);
       this.#copies[partition] = copies.sort((a, b) => a.rank - b.rank);
-      const now = copies.filter(({ peer }) => peer.isUsable).map(({ peer }) => peer.instance);
-      this.#holders[partition] = Object.freeze(now);
-      if (usableProcessesOf(copies) !== before) changed.push(partition);
+      const now = copies.filter(isUsable);
+      this.#holders[partition] = Object.freeze(now.map(({ peer }) => peer.instance));
+      if (!haveSameProcesses(before, now)) changed.push(partition);
     }
     return changed;
   }
 }
 
-function usableProcessesOf(copies: readonly Copy[]): string {
-  return copies.flatMap(({ peer }) => (peer.isUsable ? peer.process : [])).join();
+function isUsable({ peer }: Copy): boolean {
+  return peer.isUsable;
+}
+
+function haveSameProcesses(a: readonly Copy[], b: readonly Copy[]): boolean {
+  return a.length === b.length && a.every(({ peer }, at) => peer.process === b[at]?.peer.process);
 }
 
 /**
