@@ -1,5 +1,7 @@
 /** The public interface of the service registry, as `createRegistry` returns it. */
 
+/* oxlint-disable typescript/no-explicit-any -- Options without a type argument must fit every service definition. */
+
 import type { Server } from 'node:net';
 
 import type { Observable } from 'rxjs';
@@ -70,13 +72,18 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
 }
 
 /** The options of `resolve` and `pick`: which instances to return, and in which order. */
-export interface ResolveOptions {
+export interface ResolveOptions<Meta = any> {
   /** Only instances with this tag, or with every tag in this array. Letter case is ignored. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone, even if it has none. To let a client use other zones then, give it `preferZone`. */
   readonly zone?: string;
   /** Whether to return only instances that have a port. Default `false`. */
   readonly hasPort?: boolean;
+  /**
+   * Only instances for which this function returns `true`. Its result must depend on the instance alone, because
+   * Folkmoot remembers it until the instance changes.
+   */
+  readonly where?: (instance: ServiceInstance<Meta>) => boolean | undefined;
   /**
    * Selects instances by their state. `true` (default) returns instances that are serving, have no critical check, and
    * are on a member that has not failed. `'passing'` also skips instances with a warning. `false` returns all known
@@ -121,7 +128,10 @@ export interface ChangeSet<Meta = ServiceMeta> {
 }
 
 /** The options of `watch`. */
-export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'> {
+export interface WatchOptions<Meta = any> extends Pick<
+  ResolveOptions<Meta>,
+  'tag' | 'zone' | 'hasPort' | 'where' | 'healthy'
+> {
   /**
    * Debounces changes: a burst of changes is emitted as one change set, after this many milliseconds without a change.
    * The total delay is at most ten times this value. Default 0, which emits each change at once.
@@ -130,7 +140,7 @@ export interface WatchOptions extends Pick<ResolveOptions, 'tag' | 'zone' | 'has
 }
 
 /** The options of `waitFor`. */
-export interface WaitForOptions extends ResolveOptions {
+export interface WaitForOptions<Meta = any> extends ResolveOptions<Meta> {
   /** How many instances to wait for. Default 1. */
   readonly min?: number;
   /** Aborts the wait. Use `AbortSignal.timeout` for a timeout. */
@@ -229,7 +239,8 @@ export interface Served extends AsyncDisposable {
 }
 
 /** The options of `registry.follow`. */
-export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions, 'tag' | 'zone'> {
+export interface FollowServiceOptions<Meta = any>
+  extends FollowOptions, Pick<ResolveOptions<Meta>, 'tag' | 'zone' | 'where'> {
   /** Selects instances by state, as in `resolve`. Default `false`: even critical and draining instances match. */
   readonly healthy?: boolean | 'passing';
 }
@@ -336,12 +347,12 @@ export interface Registry extends AsyncDisposable {
   follow(
     service: string,
     follower: Follower<ServiceInstance>,
-    options?: FollowServiceOptions,
+    options?: FollowServiceOptions<ServiceMeta>,
   ): Following<ServiceInstance>;
   follow<Meta>(
     definition: ServiceDefinition<never, Meta>,
     follower: Follower<ServiceInstance<Meta>>,
-    options?: FollowServiceOptions,
+    options?: FollowServiceOptions<Meta>,
   ): Following<ServiceInstance<Meta>>;
   /** The services that this node has registered, keyed by service id. */
   readonly registrations: ReadonlyMap<string, Registration>;
@@ -354,16 +365,16 @@ export interface Registry extends AsyncDisposable {
    * for (const { address, port } of registry.resolve('web', { tag: 'v2' })) console.log(address, port);
    * ```
    */
-  resolve(service: string, options?: ResolveOptions): readonly ServiceInstance[];
+  resolve(service: string, options?: ResolveOptions<ServiceMeta>): readonly ServiceInstance[];
   resolve<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: ResolveOptions,
+    options?: ResolveOptions<Meta>,
   ): readonly ServiceInstance<Meta>[];
   /** Returns the instance that `resolve` would return first, or `undefined` if there is none. */
-  pick(service: string, options?: ResolveOptions): ServiceInstance | undefined;
+  pick(service: string, options?: ResolveOptions<ServiceMeta>): ServiceInstance | undefined;
   pick<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: ResolveOptions,
+    options?: ResolveOptions<Meta>,
   ): ServiceInstance<Meta> | undefined;
   /**
    * Emits a service's current instances on subscription, then each change. Completes when the node shuts down.
@@ -373,10 +384,10 @@ export interface Registry extends AsyncDisposable {
    * registry.watch('web').subscribe(({ added, removed }) => console.log(added, removed));
    * ```
    */
-  watch(service: string, options?: WatchOptions): Observable<ChangeSet>;
+  watch(service: string, options?: WatchOptions<ServiceMeta>): Observable<ChangeSet>;
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: WatchOptions,
+    options?: WatchOptions<Meta>,
   ): Observable<ChangeSet<Meta>>;
   /**
    * Waits until at least `min` instances are usable, and returns them as `resolve` does.
@@ -387,10 +398,13 @@ export interface Registry extends AsyncDisposable {
    * const instances = await registry.waitFor('web', { min: 2, signal: AbortSignal.timeout(30_000) });
    * ```
    */
-  waitFor(service: string, options?: WaitForOptions): Promise<readonly ServiceInstance[]>;
+  waitFor(
+    service: string,
+    options?: WaitForOptions<ServiceMeta>,
+  ): Promise<readonly ServiceInstance[]>;
   waitFor<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: WaitForOptions,
+    options?: WaitForOptions<Meta>,
   ): Promise<readonly ServiceInstance<Meta>[]>;
   /** Emits {@link services} on subscription, and after each change. */
   readonly services$: Observable<ReadonlyMap<string, ServiceSummary>>;

@@ -57,7 +57,7 @@ import {
   resolveRequest,
   selectionOptions,
 } from './lookup/resolve-request.ts';
-import { selected } from './lookup/resolve.ts';
+import { selected } from './lookup/selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges } from './view/service-index.ts';
 import { ServiceSummaries } from './view/summaries.ts';

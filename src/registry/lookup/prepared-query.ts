@@ -69,9 +69,9 @@ export class PreparedQuery {
         ? this.#request
         : { ...this.#request, strategy: 'rendezvous', near: undefined, key };
     const { fit, fitCount, others } = ranked(this.listed, request);
-    const context = orderContext(this.#target.service, request, this.#tools);
+    const context = orderContext(this.#target.service, request, fit, this.#tools);
     let left = Math.max(fitCount, request.minHealthy);
-    for (const level of [...fit, ...others]) {
+    for (const level of left > fitCount ? [...fit, ...others()] : fit) {
       for (const instance of lazilyInOrder(request.strategy, level, context)) {
         if (left === 0) return;
         left -= 1;
@@ -85,7 +85,7 @@ export class PreparedQuery {
     if (listed === this.#listed) return;
     const { minHealthy } = this.#request;
     const { fit, fitCount, others } = ranked(listed, this.#request);
-    const levels = minHealthy > fitCount ? [...fit, ...others] : fit;
+    const levels = minHealthy > fitCount ? [...fit, ...others()] : fit;
     this.#listed = listed;
     this.#instances = new Array<ServiceInstance>().concat(...levels);
     this.#best = levels[0];

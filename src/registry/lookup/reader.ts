@@ -9,7 +9,8 @@ import type { ChangeSet, ResolveOptions, ServiceInstance, ServiceMeta } from '..
 import type { InstanceKey } from '../view/instance-list.ts';
 import type { RegistryParts } from '../registry-parts.ts';
 import { withMinHealthy } from './resolve-request.ts';
-import { pick, resolve, selected } from './resolve.ts';
+import { pick, resolve } from './resolve.ts';
+import { selected } from './selection.ts';
 import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from '../service-definition.ts';
 import { watch } from './watch.ts';

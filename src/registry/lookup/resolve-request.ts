@@ -17,7 +17,7 @@ export interface ResolveRequest {
   readonly minHealthy: number;
 }
 
-export const selectionOptions = ['tag', 'zone', 'hasPort', 'healthy'] as const;
+export const selectionOptions = ['tag', 'zone', 'hasPort', 'where', 'healthy'] as const;
 export const resolveOptions = [
   ...selectionOptions,
   'near',

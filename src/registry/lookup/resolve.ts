@@ -5,10 +5,9 @@ import type { Random } from '../../model/random.ts';
 import { spellingIn } from '../../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../api.ts';
 import { ranked } from './ranking.ts';
+import type { Levels } from './ranking.ts';
 import { resolveRequest } from './resolve-request.ts';
 import type { ResolveRequest } from './resolve-request.ts';
-import { isFit, isMeant } from './selection.ts';
-import type { Selection } from './selection.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 import type { OrderContext } from './strategies.ts';
 import type { RoundRobin } from './round-robin.ts';
@@ -34,13 +33,13 @@ export function resolve<T extends ServiceInstance<unknown>>(
   const { fit, fitCount, others } = ranked(instances, request);
   const missing = request.minHealthy - fitCount;
   if (fitCount === 0 && missing <= 0) return [];
-  const context = orderContext(service, request, tools);
+  const context = orderContext(service, request, fit, tools);
   // Use `concat`, because `flatMap` would take a hundred times as long.
   const ordered = (levels: readonly (readonly T[])[]): T[] =>
     new Array<T>().concat(...levels.map((level) => inOrder(request.strategy, level, context)));
   const only = fit.length === 1 ? fit[0] : undefined;
   const resolved = only === undefined ? ordered(fit) : inOrder(request.strategy, only, context);
-  return missing <= 0 ? resolved : resolved.concat(ordered(others).slice(0, missing));
+  return missing <= 0 ? resolved : resolved.concat(ordered(others()).slice(0, missing));
 }
 
 /** Returns the first instance that {@link resolve} would return, without ordering the other instances. */
@@ -52,29 +51,23 @@ export function pick<T extends ServiceInstance<unknown>>(
 ): T | undefined {
   const request = resolveRequest(options);
   const { fit, others } = ranked(instances, request);
-  const level = fit[0] ?? (request.minHealthy > 0 ? others[0] : undefined);
+  const level = fit[0] ?? (request.minHealthy > 0 ? others()[0] : undefined);
   if (level === undefined) return undefined;
-  return firstInOrder(request.strategy, level, orderContext(service, request, tools));
-}
-
-/** Returns the instances that match the filters and the option `healthy`, in their original order. */
-export function selected<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
-  selection: Selection,
-): readonly T[] {
-  return instances.filter((instance) => isMeant(instance, selection) && isFit(instance, selection));
+  return firstInOrder(request.strategy, level, orderContext(service, request, fit, tools));
 }
 
 export function orderContext(
   service: string,
   { strategy, near, key, selection }: ResolveRequest,
+  fit: Levels<ServiceInstance<unknown>>,
   { node, zone, random, roundRobin, coordinates }: ResolveTools,
 ): OrderContext {
   const needsCoordinates = strategy === 'least-rtt' || near !== undefined;
   const known = needsCoordinates ? coordinates() : nowhere;
   return {
     random,
-    roundRobinCount: strategy === 'round-robin' ? roundRobin.next(service, selection, random) : 0,
+    roundRobinCount:
+      strategy === 'round-robin' ? roundRobin.next(service, selection, fit, random) : 0,
     key,
     zone,
     near: needsCoordinates

@@ -2,6 +2,8 @@
 
 import { nameKey } from '../../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../api.ts';
+import { accepts, parseWhere } from './where.ts';
+import type { Where } from './where.ts';
 
 export interface Selection {
   /** The tags that an instance must have, in lower case ({@link nameKey}). */
@@ -9,31 +11,49 @@ export interface Selection {
   /** The zone that an instance must be in. `undefined` selects all zones. */
   readonly zone: string | undefined;
   readonly hasPort: boolean;
+  readonly where: Where | undefined;
   readonly healthy: NonNullable<ResolveOptions['healthy']>;
 }
 
+/** @throws FolkmootError `ERR_OPTION` if `where` is no function. */
 export function selectionOf({
   tag = [],
   zone,
   hasPort = false,
+  where,
   healthy = true,
-}: Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'>): Selection {
+}: Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'where' | 'healthy'>): Selection {
   return {
     tags: typeof tag === 'string' ? [nameKey(tag)] : [...new Set(tag.map(nameKey))],
     zone,
     hasPort,
+    where: parseWhere(where),
     healthy,
   };
 }
 
-/** Whether an instance passes the filters `tags`, `zone` and `hasPort`. The instance's health is ignored. */
+/** Returns the instances that match the filters and the option `healthy`, in their original order. */
+export function selected<T extends ServiceInstance<unknown>>(
+  instances: readonly T[],
+  selection: Selection,
+): readonly T[] {
+  return instances.filter((instance) => isFit(instance, selection) && isMeant(instance, selection));
+}
+
+/**
+ * Whether an instance passes the filters `tags`, `zone`, `hasPort` and `where`. The instance's health is ignored.
+ *
+ * @throws FolkmootError `ERR_OPTION` if `where` throws. So test the health first: a failed instance stays listed for
+ * hours, and must fail no look-up that would not return it.
+ */
 export function isMeant(
   instance: ServiceInstance<unknown>,
-  { tags, zone, hasPort }: Selection,
+  { tags, zone, hasPort, where }: Selection,
 ): boolean {
   if (hasPort && instance.port === 0) return false;
   if (zone !== undefined && instance.zone !== zone) return false;
-  return tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag));
+  if (!tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag))) return false;
+  return where === undefined || accepts(where, instance);
 }
 
 /** Whether an instance's health satisfies the option `healthy`. */

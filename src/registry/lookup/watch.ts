@@ -37,8 +37,13 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
     };
     const emitChanges = (): void => {
       burstBegan = undefined;
-      const difference = watched.update();
-      if (difference !== undefined) emit(difference);
+      try {
+        const difference = watched.update();
+        if (difference !== undefined) emit(difference);
+      } catch (error) {
+        // The option `where` has thrown. Only this subscriber may get the error.
+        subscriber.error(error);
+      }
     };
     const settle = (): void => {
       burstBegan ??= clock.now();

@@ -6,6 +6,8 @@ import { refuseUnknown } from '../../model/known-options.ts';
 import { Followers } from '../../node/follow.ts';
 import type { Follower, Following } from '../../node/follow.ts';
 import type { ChangeSet, FollowServiceOptions, ServiceInstance, WatchOptions } from '../api.ts';
+import { accepts, parseWhere } from '../lookup/where.ts';
+import type { Where } from '../lookup/where.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export interface FollowedService<Meta> {
@@ -20,10 +22,17 @@ export function followService<Meta>(
   follower: Follower<ServiceInstance<Meta>>,
   options: FollowServiceOptions = {},
 ): Following<ServiceInstance<Meta>> {
-  refuseUnknown('follow', options, ['tag', 'zone', 'healthy', 'signal']);
+  refuseUnknown('follow', options, ['tag', 'zone', 'where', 'healthy', 'signal']);
   const { signal, healthy = false, ...selection } = options;
   const { lifetime } = service;
-  const changes$ = service.watch({ ...selection, healthy });
+  const where = parseWhere(options.where);
+  let firstError: unknown;
+  let report = (error: unknown): void => void (firstError ??= error);
+  const changes$ = service.watch({
+    ...selection,
+    healthy,
+    ...(where && { where: reporting(where, (error) => report(error)) }),
+  });
   const followers = new Followers(follower, { signal }, lifetime.log);
   if (lifetime.isOver) void followers.stop();
   const subscription = changes$.subscribe({
@@ -41,7 +50,26 @@ export function followService<Meta>(
     subscription.unsubscribe();
     remove();
   });
+  if (firstError !== undefined) {
+    void followers.stop();
+    throw firstError;
+  }
+  // From now on there is no caller to throw to, and one bad instance must not end the work with the others.
+  report = (err) =>
+    lifetime.log.error({ err }, 'follow skips an instance: the option where failed');
   return followers;
+}
+
+/** Returns a predicate that rejects the instances for which `where` throws, and reports those errors. */
+function reporting(where: Where, report: (error: unknown) => void): Where {
+  return (instance) => {
+    try {
+      return !hasFailed(instance) && accepts(where, instance);
+    } catch (error) {
+      report(error);
+      return false;
+    }
+  };
 }
 
 /**
