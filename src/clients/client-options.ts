@@ -12,16 +12,18 @@ import {
 } from '../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { parseChoice } from '../model/parse-option.ts';
-import type { Registry, ResolveOptions } from '../registry/api.ts';
+import type { Registry, ResolveOptions, ServiceMeta } from '../registry/api.ts';
 import { strategies as registryStrategies } from '../model/strategies.ts';
 import { timerDelay } from '../model/timer.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
+import { parseWhere } from '../registry/lookup/where.ts';
 import { parseOutlierDetection } from './outliers/outlier-options.ts';
 import type { OutlierDetectionOptions } from './outliers/outlier-options.ts';
 import { retryBudgetOptions } from './routing/retry-budget.ts';
 import type { RetryBudgetOptions } from './routing/retry-budget.ts';
 import { defaultSuffix } from './routing/service-host.ts';
+import { Verdicts } from './routing/verdicts.ts';
 import { slowStartOptions } from './balancing/slow-start.ts';
 import type { SlowStartOptions } from './balancing/slow-start.ts';
 import type { Rotation } from './balancing/turns.ts';
@@ -40,8 +42,8 @@ export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
 
 /** Options that control how a client selects service instances, orders them, and handles failures. */
 export interface ClientOptions extends Pick<
-  ResolveOptions,
-  'healthy' | 'minHealthy' | 'near' | 'zone'
+  ResolveOptions<ServiceMeta>,
+  'healthy' | 'minHealthy' | 'near' | 'where' | 'zone'
 > {
   /**
    * How the client chooses an instance. With `load-aware`, the instances take turns by weight, a busy or slow one
@@ -99,6 +101,7 @@ const rankingOptions = {
   outlierDetection: { parse: parseOutlierDetection },
   slowStart: { parse: feature(slowStartOptions) },
   preferZone: { parse: optional(parseZonePreference) },
+  where: { parse: optional((_, where) => new Verdicts(parseWhere(where))) },
 };
 
 const strategies = ['load-aware', ...registryStrategies] as const;
@@ -145,7 +148,7 @@ export interface ResolvedClientOptions extends OptionValues<typeof ownOptions>, 
   /** A message for each option that has no effect. */
   readonly warnings: readonly string[];
   /** The options that select which instances are used. */
-  readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
+  readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'where' | 'zone'>;
   /** The options that sort the instances. They apply only to requests without a key for rendezvous hashing. */
   readonly order: Pick<ResolveOptions, 'near' | 'strategy'>;
 }
@@ -182,6 +185,7 @@ export function resolveClientOptions(
       ...(healthy !== undefined && { healthy }),
       ...(minHealthy !== undefined && { minHealthy }),
       ...(zone !== undefined && { zone }),
+      ...(own.where && { where: own.where.accepts }),
     },
     order:
       meant === 'load-aware'

@@ -228,6 +228,21 @@ export function describeRegistry(contract: Contract): void {
       for (const registry of [a, b]) await registry.registrations.get('typed')?.deregister();
     });
 
+    it('chooses instances by their metadata, and follows its changes', async () => {
+      const where = ({ meta }: ServiceInstance) => meta['version'] === '2';
+      const seen = new Map<string, ServiceInstance>();
+      const subscription = b.watch('versioned', { where }).subscribe((set) => fold(seen, set));
+      await using old = await a.register('versioned', { id: 'old', meta: { version: '1' } });
+      await using next = await a.register('versioned', { id: 'next', meta: { version: '2' } });
+      await resolved(b, 'versioned', 2);
+      expect(b.resolve('versioned', { where })).toMatchObject([{ id: 'next' }]);
+      await old.update({ meta: { version: '2' } });
+      await next.update({ meta: { version: '3' } });
+      await waitFor(() => [...seen.keys()].join() === 'a old', { deadlineMs });
+      expect(b.pick('versioned', { where })?.id).toBe('old');
+      subscription.unsubscribe();
+    });
+
     it('serves clients', async () => {
       await using server = await startHttp();
       const registration = await a.register({

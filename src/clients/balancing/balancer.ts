@@ -77,12 +77,14 @@ export class Balancer {
   /** `firstZone` is the zone of the strategy `zone-first`, which is preferred as long as one instance there can serve. */
   constructor(name: ServiceName, context: BalancerContext, firstZone?: string) {
     const { registry, options, now, random } = context;
-    const { outlierDetection, preferZone, isLoadAware, rotation } = options;
+    const { outlierDetection, preferZone, isLoadAware, rotation, where } = options;
     const size = new ZoneSize();
     const countAll = (zone: string): number => {
       const { service, tag } = meaningOf(name, registry);
       const all = { healthy: false, hasPort: true, zone, ...(tag !== undefined && { tag }) };
-      return size.count(registry.resolve(service, all));
+      return size.count(
+        registry.resolve(service, { ...all, ...(where && { where: where.accepts }) }),
+      );
     };
     this.#context = context;
     this.#firstZone = firstZone;

@@ -18,6 +18,8 @@ import { InstanceRecords } from '../balancing/instance-records.ts';
 import { readyOrLate } from '../routing/registry-ready.ts';
 import { meaningOf, readingsOf } from '../routing/service-host.ts';
 import type { ServiceName } from '../routing/service-host.ts';
+import { rejectedText } from '../routing/verdicts.ts';
+import type { Verdicts } from '../routing/verdicts.ts';
 import { SilenceWatch } from '../liveness/silence-watch.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
@@ -41,7 +43,7 @@ const readyMsMax = 3_000;
 /** The options of `registerResolver` and `folkmootResolver`. */
 export interface ResolverOptions extends Pick<
   ClientOptions,
-  'silenceMs' | 'trustIcmp' | 'outlierDetection' | 'slowStart' | 'preferZone'
+  'silenceMs' | 'trustIcmp' | 'outlierDetection' | 'slowStart' | 'preferZone' | 'where'
 > {
   /** The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Give each cluster its own scheme. */
   readonly scheme?: string;
@@ -75,6 +77,7 @@ const resolverOptions = [
   'suffix',
   'healthy',
   'zone',
+  'where',
   'settleMs',
   'strategy',
   'loadBalancer',
@@ -151,7 +154,7 @@ export function folkmootResolver(
           takesTurns: own !== undefined,
         },
       );
-      super({ registry, options, channel, target, listener, config });
+      super({ registry, options, where: shared.where, channel, target, listener, config });
     }
   };
 }
@@ -168,6 +171,7 @@ function strategyOf({ strategy, loadBalancer }: ResolverOptions): ResolverOption
 interface ResolverParts {
   readonly registry: ServiceReader;
   readonly options: ResolverOptions;
+  readonly where: Verdicts | undefined;
   readonly channel: ChannelInstances;
   readonly target: Target;
   readonly listener: Listener;
@@ -179,6 +183,8 @@ class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
+  /** What calls fail with while there is no instance. */
+  #whyEmpty = '';
   /** The sequence number of the latest scheduled report to the channel. Older scheduled reports are dropped. */
   #reports = 0;
 
@@ -207,9 +213,10 @@ class ServiceResolver implements experimental.Resolver {
       );
       this.#subscription = combineLatest(watches).subscribe((changes) => {
         const meant = meaningOf(name, registry).service;
-        const instances = changes.find(({ service }) => service === meant)?.instances ?? [];
-        const isChanged = !isSame(this.#latest, instances);
-        this.#latest = instances;
+        const usable = changes.find(({ service }) => service === meant)?.instances ?? [];
+        const { instances, whyEmpty } = narrowed(usable, this.#parts);
+        const isChanged = !isSame(this.#latest, instances) || whyEmpty !== this.#whyEmpty;
+        [this.#latest, this.#whyEmpty] = [instances, whyEmpty];
         channel.instances = instances;
         if (isChanged) this.#reportLater();
       });
@@ -245,16 +252,29 @@ class ServiceResolver implements experimental.Resolver {
   }
 
   #report(instances: readonly ServiceInstance[]): void {
-    const { channel, target, listener, config } = this.#parts;
+    const { channel, listener, config } = this.#parts;
     const note = `${instances.length} instances in the registry`;
     const endpoints = instances.map(endpointOf);
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
     // With an empty list, `round_robin` would queue the calls until their deadline. So report an error too, which makes
     // the calls fail immediately.
-    const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
-    listener(unavailable(details), {}, config, note);
+    listener(unavailable(this.#whyEmpty), {}, config, note);
   }
+}
+
+/** The watch itself has no `where`, because it would report neither the rejected instances nor a recovery from an error. */
+function narrowed(
+  usable: readonly ServiceInstance[],
+  { where, target }: ResolverParts,
+): { readonly instances: readonly ServiceInstance[]; readonly whyEmpty: string } {
+  const instances = where ? usable.filter(where.accepts) : usable;
+  const error = where?.errorAmong(() => usable);
+  if (error !== undefined) return { instances: [], whyEmpty: error.message };
+  if (instances.length > 0) return { instances, whyEmpty: '' };
+  const counts = where ? `; ${usable.length} found${rejectedText(usable.length)}` : '';
+  const whyEmpty = `No instance of ${target.path} can be used now${counts}. See whether it is registered and its checks pass, or set waitForReady.`;
+  return { instances, whyEmpty };
 }
 
 function watchOptions({ healthy, zone, settleMs }: ResolverOptions): WatchOptions {

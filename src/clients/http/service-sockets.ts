@@ -36,7 +36,8 @@ export class ServiceSockets {
   constructor(agent: Agent, setup: AgentSetup) {
     const { registry, resolved } = setup;
     const router = new Router(registry, resolved.options);
-    const departures = new Departures<Departing>(registry, ({ link }) => link.retire());
+    const { where } = resolved.options.selection;
+    const departures = new Departures<Departing>(registry, ({ link }) => link.retire(), where);
     const links = this.#links;
     this.setup = setup;
     this.#agent = agent;

@@ -1,8 +1,8 @@
-/** Tells a client which of its connections lead to an instance that was removed or is no longer healthy. */
+/** Tells a client which of its connections lead to an instance that was removed, is unhealthy or fails `where`. */
 
 import type { Observable, Subscription } from 'rxjs';
 
-import type { ChangeSet, ServiceInstance } from '../../registry/api.ts';
+import type { ChangeSet, ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { addressOf } from '../routing/address-of.ts';
 import { subscribeWeakly } from '../routing/subscribe-weakly.ts';
 import type { ServiceReader } from '../client-options.ts';
@@ -18,13 +18,16 @@ interface ToInstance {
 export class Departures<Connection extends ToInstance> {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #onDeparture: (connection: Connection) => void;
+  readonly #filter: WatchOptions;
   readonly #services = new Map<string, Followed<Connection>>();
 
   constructor(
     registry: Pick<ServiceReader, 'watch'>,
     onDeparture: (connection: Connection) => void,
+    where?: WatchOptions['where'],
   ) {
     this.#registry = registry;
+    this.#filter = where ? { where } : {};
     this.#onDeparture = onDeparture;
   }
 
@@ -53,7 +56,7 @@ export class Departures<Connection extends ToInstance> {
   }
 
   #follow(service: string): Followed<Connection> {
-    const followed = new Followed(this.#registry.watch(service), this.#onDeparture);
+    const followed = new Followed(this.#registry.watch(service, this.#filter), this.#onDeparture);
     this.#services.set(service, followed);
     return followed;
   }

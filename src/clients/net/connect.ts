@@ -1,5 +1,6 @@
 /** Connects a socket to a service by name, for clients of any protocol on TCP. */
 
+import type { Where } from '../../registry/lookup/where.ts';
 import { BoundedMap } from '../../model/bounded-map.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
@@ -8,6 +9,7 @@ import { isServiceName } from '../../model/service.ts';
 import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../routing/router.ts';
+import type { Upstream } from '../routing/upstream.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
 import { EarlySocket } from './early-socket.ts';
@@ -34,11 +36,15 @@ const sharedOptions = [
   'strategy',
   'trustIcmp',
   'waitMs',
+  'where',
   'zone',
 ] as const;
 
 /** Calls with equal options share a `Router`, so that each call avoids the instances that earlier calls could not reach. */
 const routers = new WeakMap<ServiceReader, BoundedMap<string, Router>>();
+
+/** A program may pass a new `where` for each socket. So the routes of a function end with it, and displace no router. */
+const narrowedRoutes = new WeakMap<Where, WeakMap<Upstream, Omit<Route, 'key'>>>();
 
 /**
  * Like `new net.Socket()`, but the socket's method `connect` chooses a healthy instance of a service, and tries other
@@ -82,12 +88,25 @@ function routeOf(registry: ServiceReader, name: string, options: ConnectOptions)
   refuseUnknown('', options, [...sharedOptions, 'rendezvousKey']);
   const { rendezvousKey: key } = readOptions(keyOption, options);
   const resolved = resolveClientOptions(options);
-  const router = routerOf(registry, resolved);
+  const { where, ...withoutWhere } = options;
+  const router = routerOf(registry, where ? resolveClientOptions(withoutWhere) : resolved);
   const upstream = typeof name === 'string' && router.upstreamOf(`${name}.${resolved.suffix}`);
   if (!upstream || !isServiceName(upstream.target.service)) {
     throw optionError('name', name, "Give the name of a service, such as 'db' or 'primary.db'.");
   }
-  return { registry, options: resolved, router, upstream, key };
+  const route = { registry, options: resolved, router, upstream, key };
+  return where ? { ...narrowed(route, where), key } : route;
+}
+
+function narrowed(route: Route, where: Where): Omit<Route, 'key'> {
+  const { router, upstream, options } = route;
+  const routes = narrowedRoutes.get(where) ?? new WeakMap<Upstream, Omit<Route, 'key'>>();
+  const known = routes.get(upstream) ?? {
+    ...route,
+    upstream: router.upstreamWith(upstream.target, options),
+  };
+  narrowedRoutes.set(where, routes.set(upstream, known));
+  return known;
 }
 
 function routerOf(registry: ServiceReader, options: ResolvedClientOptions): Router {

@@ -13,6 +13,7 @@ import { Ejections } from '../balancing/ejections.ts';
 import { InstanceRecords } from '../balancing/instance-records.ts';
 import { PollGate } from '../liveness/poll-gate.ts';
 import { parseServiceHost } from './service-host.ts';
+import type { ServiceHost } from './service-host.ts';
 import { SilenceWatch } from '../liveness/silence-watch.ts';
 import { warnOnce } from '../unused-options.ts';
 
@@ -44,7 +45,7 @@ export class Router {
     this.ejections = new Ejections(records, options.ejectMs, now);
     this.gate = new PollGate(now);
     const { silences } = this;
-    this.#shared = { registry, options, now, random, silences, records, waiting: 0 };
+    this.#shared = { registry, options, now, random, silences, records, waiting: { count: 0 } };
   }
 
   /** Returns the object that picks instances for a host name, or `undefined` if the name is not a service. */
@@ -61,5 +62,10 @@ export class Router {
     }
     this.#upstreams.set(target.host, upstream);
     return upstream;
+  }
+
+  /** Returns a new `Upstream` for another `where`. It shares what the router knows about the instances. */
+  upstreamWith(target: ServiceHost, options: ResolvedClientOptions): Upstream {
+    return new Upstream(target, { ...this.#shared, options });
   }
 }

@@ -17,6 +17,7 @@ import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
 import { subscribeWeakly } from './subscribe-weakly.ts';
+import { rejectedText } from './verdicts.ts';
 
 /** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;
@@ -37,7 +38,7 @@ export interface FailedAttempt {
 export interface SharedState extends BalancerContext {
   readonly options: ResolvedClientOptions;
   /** The number of requests that wait for an instance. */
-  waiting: number;
+  readonly waiting: { count: number };
 }
 
 export class Upstream {
@@ -56,6 +57,8 @@ export class Upstream {
   /** Whether the instances take turns. Otherwise the registry orders them for each request. */
   readonly #takesTurns: boolean;
   #isWatching = false;
+  /** Set while the option `where` throws for one of the candidates. */
+  #whereError: FolkmootError | undefined;
 
   constructor(target: ServiceHost, shared: SharedState) {
     const { registry, options, now } = shared;
@@ -76,9 +79,13 @@ export class Upstream {
   /** The instance for the first attempt of a request. `key` is the key for rendezvous hashing. */
   first(key?: string): ServiceInstance | undefined {
     const query = key === undefined && this.#takesTurns ? this.#query() : undefined;
-    if (query === undefined) return this.balancer.firstOf(this.#observed(key), key);
+    if (query === undefined) {
+      const ordered = this.#observed(key);
+      return this.#whereError ? undefined : this.balancer.firstOf(ordered, key);
+    }
     this.#follow(query);
-    return this.#instances.length === 0 ? undefined : this.balancer.next(this.#ordered);
+    if (this.#instances.length === 0 || this.#whereError) return undefined;
+    return this.balancer.next(this.#ordered);
   }
 
   /**
@@ -88,7 +95,7 @@ export class Upstream {
   again(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
     if (key !== undefined) return this.first(key);
     const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined =>
-      this.balancer.firstOf(where(this.#observed(key), isOutside(some)));
+      this.balancer.firstOf(filtered(this.#observed(key), isOutside(some)));
     return without(asked) ?? without(asked.slice(-1)) ?? without([]);
   }
 
@@ -99,10 +106,10 @@ export class Upstream {
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
     const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
-    const untried = where(this.#observed(key), (one) => !tried.has(addressOf(one)));
+    const untried = filtered(this.#observed(key), (one) => !tried.has(addressOf(one)));
     const instance = this.balancer.firstOf(untried, key);
     if (instance !== undefined) return this.#withinBudget(instance);
-    const [broken] = where(this.#observed(key), (one) => tried.get(addressOf(one)) === 'broken');
+    const [broken] = filtered(this.#observed(key), (one) => tried.get(addressOf(one)) === 'broken');
     return this.#withinBudget(broken);
   }
 
@@ -111,7 +118,9 @@ export class Upstream {
     const isUnasked = isOutside(asked);
     const isCandidate = (instance: ServiceInstance): boolean =>
       isUnasked(instance) && !this.#shared.silences.isAvoided(instance);
-    return this.#withinBudget(this.balancer.firstOf(where(this.#observed(key), isCandidate), key));
+    return this.#withinBudget(
+      this.balancer.firstOf(filtered(this.#observed(key), isCandidate), key),
+    );
   }
 
   /**
@@ -134,12 +143,13 @@ export class Upstream {
     );
   }
 
-  /** Whether the process of `instance` still has it registered, healthy or not. */
+  /** Whether the process of `instance` still has it registered, healthy or not, and `where` still accepts it. */
   lists(instance: ServiceInstance): boolean {
-    const listed = this.#shared.registry.resolve(instance.service, { healthy: false });
-    return listed.some(
-      (one) => one.node === instance.node && processOf(one) === processOf(instance),
-    );
+    const { registry, options } = this.#shared;
+    const now = registry
+      .resolve(instance.service, { healthy: false })
+      .find((one) => one.node === instance.node && processOf(one) === processOf(instance));
+    return now !== undefined && options.where?.accepts(now) !== false;
   }
 
   /** Returns a test of whether `slow` has since been replaced. For a first attempt, an added instance counts too. */
@@ -162,33 +172,43 @@ export class Upstream {
     const shared = this.#shared;
     const { waitMs, connectTimeoutMs } = shared.options;
     const isReady = shared.registry.isReady !== false;
-    if (waitMs === 0 && isReady) throw this.noInstance([]);
-    if (shared.waiting >= waitingMax) {
+    if ((waitMs === 0 && isReady) || this.#whereError) throw this.noInstance([]);
+    if (shared.waiting.count >= waitingMax) {
       const message = `${waitingMax} requests are already waiting for an instance. Lower waitMs, or send fewer requests.`;
       throw new FolkmootError('ERR_OVERLOAD', message, { limit: 'waitingMax', max: waitingMax });
     }
-    shared.waiting += 1;
+    shared.waiting.count += 1;
     try {
       if (!isReady) await readyOrLate(shared.registry, connectTimeoutMs, signal);
       await this.#waitForInstance(signal);
     } finally {
-      shared.waiting -= 1;
+      shared.waiting.count -= 1;
     }
   }
 
   /** Creates the error for a request that found no instance, or whose connection attempts all failed. */
   noInstance(attempts: readonly FailedAttempt[]): FolkmootError {
-    const { registry } = this.#shared;
+    const { registry, options } = this.#shared;
     const { host } = this.target;
+    const whereError = attempts.length === 0 ? this.#findWhereError() : undefined;
+    if (whereError !== undefined) return whereError;
     const { service, tag } = meaningOf(this.target, registry);
-    const known = registry.resolve(service, { healthy: false }).length;
+    const listed = registry.resolve(service, { healthy: false });
+    const known = listed.length;
+    const rejected = options.where?.rejectedAmong(listed);
     const failures = attempts.map(({ instance, error }) => ({
       node: instance.node,
       id: instance.id,
       address: addressOf(instance),
       reason: errorCode(error) ?? errorMessage(error),
     }));
-    const details = { service, known, ...(tag !== undefined && { tag }), failures };
+    const details = {
+      service,
+      known,
+      ...(rejected !== undefined && { rejected }),
+      ...(tag !== undefined && { tag }),
+      failures,
+    };
     const cause = attempts.at(-1)?.error;
     const remedy =
       registry.isReady === false
@@ -196,7 +216,7 @@ export class Upstream {
         : 'See whether it is registered and its checks pass';
     const message =
       attempts.length === 0
-        ? `No instance of ${host} can be used now; ${known} known. ${remedy}, or wait for it (waitMs).`
+        ? `No instance of ${host} can be used now; ${known} known${rejectedText(rejected)}. ${remedy}, or wait for it (waitMs).`
         : `No instance of ${host} could be reached: ${failures.map(({ address, reason }) => `${address} ${reason}`).join(', ')}. See whether they run and can be reached from here.`;
     return new FolkmootError('ERR_NO_INSTANCE', message, details, { cause });
   }
@@ -248,6 +268,7 @@ export class Upstream {
       return query.ordered(key);
     }
     const instances = this.#resolve(key);
+    this.#whereError = this.#findWhereError();
     if (!haveSameMembers(instances, this.#instances)) {
       const { registry } = this.#shared;
       const listed = (): readonly ServiceInstance[] =>
@@ -262,6 +283,7 @@ export class Upstream {
     const { instances } = query;
     if (instances === this.#instances) return;
     this.#instances = instances;
+    this.#whereError = this.#findWhereError();
     if (instances[0] && this.#shared.options.slowStart) this.#watch(instances[0].service);
     // The healthiest come first.
     const others = new Set(instances.slice(query.healthiest.length));
@@ -271,6 +293,15 @@ export class Upstream {
       instances,
       listed: () => query.listed,
       ...(others.size > 0 && { bestRank }),
+    });
+  }
+
+  #findWhereError(): FolkmootError | undefined {
+    const { registry, options } = this.#shared;
+    return options.where?.errorAmong(() => {
+      const name = meaningOf(this.target, registry);
+      const { where: _where, ...withoutWhere } = this.#resolveOptions(name, { minHealthy: 0 });
+      return registry.resolve(name.service, withoutWhere);
     });
   }
 
@@ -303,7 +334,7 @@ export class Upstream {
   }
 }
 
-function* where<T>(items: Iterable<T>, isMeant: (item: T) => boolean): Generator<T> {
+function* filtered<T>(items: Iterable<T>, isMeant: (item: T) => boolean): Generator<T> {
   for (const item of items) if (isMeant(item)) yield item;
 }
 

@@ -27,7 +27,7 @@ export function selectionOf({
     tags: typeof tag === 'string' ? [nameKey(tag)] : [...new Set(tag.map(nameKey))],
     zone,
     hasPort,
-    where: parseWhere(where),
+    where: where === undefined ? undefined : parseWhere(where),
     healthy,
   };
 }

@@ -8,8 +8,8 @@ import type { ResolveOptions, ServiceInstance } from '../api.ts';
 export type Where = NonNullable<ResolveOptions['where']>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
-export function parseWhere(where: Where | undefined): Where | undefined {
-  if (where === undefined || typeof where === 'function') return where;
+export function parseWhere(where: unknown): Where {
+  if (typeof where === 'function') return where as Where;
   throw optionError('where', where, "Give a function, such as ({ meta }) => meta.version === '2'.");
 }
 

@@ -23,15 +23,14 @@ export function followService<Meta>(
   options: FollowServiceOptions = {},
 ): Following<ServiceInstance<Meta>> {
   refuseUnknown('follow', options, ['tag', 'zone', 'where', 'healthy', 'signal']);
-  const { signal, healthy = false, ...selection } = options;
+  const { signal, healthy = false, where, ...selection } = options;
   const { lifetime } = service;
-  const where = parseWhere(options.where);
   let firstError: unknown;
   let report = (error: unknown): void => void (firstError ??= error);
   const changes$ = service.watch({
     ...selection,
     healthy,
-    ...(where && { where: reporting(where, (error) => report(error)) }),
+    ...(where !== undefined && { where: reporting(parseWhere(where), (error) => report(error)) }),
   });
   const followers = new Followers(follower, { signal }, lifetime.log);
   if (lifetime.isOver) void followers.stop();

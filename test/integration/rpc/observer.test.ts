@@ -43,6 +43,18 @@ describe.concurrent('an observer', () => {
     expect([...a.node.members.keys()]).toEqual(['a', 'b']);
   });
 
+  it('chooses instances by their metadata', async () => {
+    await using a = await member('a');
+    await a.registry.register('web', { id: 'old', meta: { version: '1' } });
+    const next = await a.registry.register('web', { id: 'next', meta: { version: '1' } });
+    await using observer = await createObserver({ address: a.address, authKey });
+    const found = observer.registry.waitFor('web', {
+      where: ({ meta }) => meta['version'] === '2',
+    });
+    await next.update({ meta: { version: '2' } });
+    expect(await found).toMatchObject([{ id: 'next' }]);
+  });
+
   it('follows each instance until it is gone, or the observer is closed', async () => {
     await using a = await member('a');
     const first = await a.registry.register('log', { id: 'first', port: 1 });

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { beforeEach, expect, it, vi } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { errorsOf, percent, play, shareOf } from '../../unit/clients/fleet.ts';
 import { cases } from '../../support/cases.ts';
 
@@ -39,15 +40,25 @@ const stories = fc.record({
   outside: fc.integer({ min: 3, max: 5 }),
   failing: fc.constantFrom('none', 'one', 'zone', 'all'),
   isKeyed: fc.constantFrom(false, false, true),
+  /** Further instances, which the option `where` rejects. Without any, the option is not set. */
+  rejected: fc.array(
+    fc.record({
+      zone: fc.constantFrom('a', 'a', 'b'),
+      weight: fc.constantFrom(1, 100),
+      checks: fc.constantFrom([], [], [{ name: 'http', status: 'critical' as const }]),
+    }),
+    { maxLength: 4 },
+  ),
   seed: fc.nat(),
 });
 
-it('with any options, calls avoid failing instances, stay in their zone, and reach the owners of their keys', async () => {
+it('with any options, calls avoid failing and rejected instances, stay in their zone, and reach the owners of their keys', async () => {
   await fc.assert(
     fc.asyncProperty(
       stories,
-      async ({ options: drawn, inZone, outside, failing, isKeyed, seed }) => {
-        const options: ClientOptions = drawn;
+      async ({ options: drawn, inZone, outside, failing, isKeyed, rejected, seed }) => {
+        const where = ({ meta }: ServiceInstance) => meta['canary'] === undefined;
+        const options: ClientOptions = { ...drawn, ...(rejected.length > 0 && { where }) };
         const count = inZone + outside;
         const failingCount = { none: 0, one: 1, zone: inZone, all: count }[failing];
         const serving = Array.from({ length: count }, (_, at) => ({
@@ -57,7 +68,11 @@ it('with any options, calls avoid failing instances, stay in their zone, and rea
           seed,
           seconds: 6,
           perSecond: 100,
-          instances: [...serving, { zone: 'a', port: count + 1, mode: 'draining' as const }],
+          instances: [
+            ...serving,
+            { zone: 'a', port: count + 1, mode: 'draining' as const },
+            ...rejected.map((one) => ({ ...one, meta: new Map([['canary', 'yes']]) })),
+          ],
           refuses: (instance: number) => (instance < failingCount ? 503 : undefined),
           keyOf: (index: number) => (isKeyed ? `key ${index % 50}` : undefined),
         };
@@ -77,6 +92,7 @@ it('with any options, calls avoid failing instances, stay in their zone, and rea
         const leastShare = Math.min(...serving.map((_, index) => shareOf(calls, index)));
         const faults = {
           'a draining instance got calls': shareOf(all, count) > 0,
+          'a rejected instance got calls': all.some(({ instance }) => instance > count),
           'calls kept failing': isProtected && failing !== 'all' && errorsOf(calls) >= 2,
           'calls left a healthy zone': isZoned && failing === 'none' && inOwnZone < staying - 12,
           'a key had two owners':

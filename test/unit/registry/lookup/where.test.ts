@@ -104,7 +104,7 @@ describe('resolve and pick', () => {
 
   it('run the same function again only after a change, however many new ones come between', async () => {
     const { registry, offer } = await open();
-    const where = vi.fn(isNew);
+    const where = vi.fn<typeof isNew>(isNew);
     registry.pick('api', { where });
     for (let call = 0; call < 2_000; call += 1) registry.pick('api', { where: () => true });
     registry.resolve('api', { where });
@@ -148,7 +148,7 @@ describe('resolve and pick', () => {
 describe('a change of metadata', () => {
   it('enters and leaves a watch at once, and runs the predicate for that instance alone', async () => {
     const { registry, offer } = await open();
-    const where = vi.fn(isNew);
+    const where = vi.fn<typeof isNew>(isNew);
     const sets: ChangeSet[] = [];
     registry.watch('api', { where }).subscribe((set) => sets.push(set));
     offer('a', '2');
@@ -164,13 +164,10 @@ describe('a change of metadata', () => {
 
   it('ends a waitFor, which counts only accepted instances', async () => {
     const { registry, offer } = await open();
-    const done = vi.fn();
-    void registry.waitFor('api', { where: isNew, min: 3 }).then(namesOf).then(done);
+    const found = registry.waitFor('api', { where: isNew, min: 3 });
     await turn();
-    expect(done).not.toHaveBeenCalled();
     offer('d', '2');
-    await turn();
-    expect(done).toHaveBeenCalledWith(['b', 'c', 'd']);
+    expect(namesOf(await found)).toEqual(['b', 'c', 'd']);
   });
 
   it('starts and aborts a follower', async () => {
@@ -231,7 +228,7 @@ describe('a mistake', () => {
 
   it.each([0, 50])('ends only its own watch, with settleMs %i', async (settleMs) => {
     const { node, registry, offer } = await open();
-    const [error, next] = [vi.fn(), vi.fn()];
+    const [error, next] = [vi.fn<(error: unknown) => void>(), vi.fn<(set: ChangeSet) => void>()];
     registry.watch('api', { where: isNew, settleMs }).subscribe({ error });
     const waiting = registry.waitFor('api', { where: isNew, min: 3 });
     registry.watch('api').subscribe(next);
@@ -254,7 +251,7 @@ describe('a mistake', () => {
   it('starts no follower if follow throws', async () => {
     const { registry, offer } = await open();
     offer('e');
-    const follower = vi.fn();
+    const follower = vi.fn<() => void>();
     expect(() => registry.follow('api', follower, { where: isNew })).toThrow(namesWhere);
     offer('f', '2');
     await turn();
