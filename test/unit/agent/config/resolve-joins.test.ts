@@ -20,6 +20,13 @@ describe('addresses to join', () => {
       "a.json: retry_join: 'a b' is not a valid address, and is skipped.",
     ]);
   });
+
+  it('must not be URLs, and the message says so', async () => {
+    const url = 'http://10.0.0.1:7946';
+    const { warnings } = await resolve({ retryJoin: [url] });
+    expect(warnings).toEqual([expect.stringContaining('is skipped. It is a URL')]);
+    await expect(resolve({ startJoin: [url] })).rejects.toThrow('It is a URL');
+  });
 });
 
 describe('the discovery of members', () => {
