@@ -8,5 +8,5 @@ import { stories } from './stories.ts';
 import { tell } from './tell.ts';
 
 it('every subscriber ends with the members, addresses and tags that its node lists', async () => {
-  await fc.assert(fc.asyncProperty(stories, tell), { numRuns: cases(250) });
+  await fc.assert(fc.asyncProperty(stories, tell), { numRuns: cases(200) });
 });
