@@ -167,7 +167,8 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /**
    * Calls `follower` once for every member except this node, including members that join later. `follower` gets an
    * abort signal. The signal fires when that member fails or leaves, or when this node leaves. `follower` is called
-   * again if the member's address changes. If `follower` throws, it is retried with back-off.
+   * again if the member's address changes, but not after a restart that the cluster never noticed. If `follower` throws,
+   * it is retried with back-off.
    */
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
   /**

@@ -6,7 +6,10 @@
 import { NEVER, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { sameAddress } from '../../model/address.ts';
+import { sameBytes } from '../../model/bytes.ts';
 import type { OwnerDelta } from '../../model/catalogue-message.ts';
+import type { Member } from '../../model/member.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { CatalogueStore } from '../../registry/view/catalogue-store.ts';
 import { systemClock } from '../../registry/clock.ts';
@@ -54,7 +57,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   const owners$ = new Subject<ReadonlySet<string>>();
   const link = new ObserverLink(resolved, ({ checkpoint, facts, owners }) => {
     if (checkpoint === undefined) view.apply(facts);
-    else view.reset({ members: checkpoint }, processNow());
+    else view.reset({ members: withKnownDepartures(checkpoint, view.members) }, processNow());
     const states = checkpoint === undefined ? owners : withRemovals(owners, store);
     owners$.next(store.apply(states.filter((state) => !isBehind(state, store))));
   });
@@ -88,6 +91,22 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/**
+ * Keeps the known time of each departure. Two sources note the same departure at different times, so the member would
+ * seem to have returned in between.
+ */
+function withKnownDepartures(
+  checkpoint: readonly Member[],
+  known: ReadonlyMap<string, Member>,
+): readonly Member[] {
+  return checkpoint.map((member) => {
+    const before = known.get(member.name);
+    if (before?.goneSince === undefined || member.goneSince === undefined) return member;
+    const isSame = sameAddress(before, member) && sameBytes(before.meta, member.meta);
+    return isSame ? { ...member, goneSince: before.goneSince } : member;
+  });
 }
 
 /**

@@ -188,6 +188,19 @@ describe('a checkpoint', () => {
     expect(heard).toEqual([]);
   });
 
+  it('keeps the tags readable in JSON if it only corrects a time', () => {
+    const forgotten = (at: number) => [
+      ...arrival(),
+      ...failure,
+      fact({ kind: 'node-forgotten', at }),
+    ];
+    const view = new MemberView();
+    view.apply(forgotten(7));
+    view.reset({ members: [...fold(...forgotten(8)).values()] }, 9);
+    const json: unknown = JSON.parse(JSON.stringify(view.members.get('web')));
+    expect(json).toMatchObject({ nodeStateSince: 8, tags: { role: 'web' } });
+  });
+
   it('waits its turn when a subscriber brings it', () => {
     const view = new MemberView();
     view.member$.subscribe(({ members }) => {
