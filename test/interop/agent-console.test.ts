@@ -57,6 +57,8 @@ async function drive(side: Side): Promise<void> {
     await client.emit('bad', bytes.encode('1'), { coalesce: false });
     await says(side, 'exit status 3');
     await ask(client);
+    // Folkmoot would report tags that change in the same burst as part of the join.
+    await says(side, 'Received event: member-join');
     await client.updateTags({ dc: 'east' }, []);
     await client.join([friend.address]);
     await expect(client.join([nobody])).rejects.toThrow(/refused/);
