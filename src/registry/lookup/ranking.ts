@@ -1,9 +1,10 @@
 /** Filters a service's instances and groups them by reliability. Caches the result until the service changes. */
 
+import { BoundedMap } from '../../model/bounded-map.ts';
 import type { ServiceInstance } from '../api.ts';
 import { perList } from './per-list.ts';
 import type { ResolveRequest } from './resolve-request.ts';
-import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp, selected } from './selection.ts';
+import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 import type { Where } from './where.ts';
 
@@ -14,7 +15,7 @@ export interface Ranking<T> {
   /** The instances that match both the filters and the option `healthy`. */
   readonly fit: Levels<T>;
   readonly fitCount: number;
-  /** The instances that match the filters but are unhealthy. They are used only to reach `minHealthy`. */
+  /** The instances that match the filters but are unhealthy. Ask only to reach `minHealthy`, because `where` may throw. */
   others(this: void): Levels<T>;
 }
 
@@ -25,15 +26,25 @@ type Rankings = Map<string, Ranking<unknown>>;
 
 const plainRankingsOf = perList((): Rankings => new Map());
 
+/** How many predicates a service remembers, to notice that one is used again. */
+const recentWheresMax = 16;
+
 /** The rankings of a predicate end with that predicate, and displace no others. */
-const rankingsByWhere = perList(() => new WeakMap<Where, Rankings>());
+const wheresOf = perList(() => ({
+  recent: new BoundedMap<Where, true>(recentWheresMax),
+  rankings: new WeakMap<Where, Rankings>(),
+}));
 
 function rankingsOf(instances: readonly unknown[], where: Where | undefined): Rankings {
   if (where === undefined) return plainRankingsOf(instances);
-  const byWhere = rankingsByWhere(instances);
-  const known: Rankings = byWhere.get(where) ?? new Map();
-  byWhere.set(where, known);
-  return known;
+  const { recent, rankings } = wheresOf(instances);
+  const known = rankings.get(where);
+  if (known !== undefined) return known;
+  const fresh: Rankings = new Map();
+  // A caller may pass a new function each time. Even weak entries for those would take megabytes.
+  if (recent.has(where)) rankings.set(where, fresh);
+  else recent.set(where, true);
+  return fresh;
 }
 
 export function ranked<T extends ServiceInstance<unknown>>(
@@ -58,32 +69,37 @@ function rank<T extends ServiceInstance<unknown>>(
   selection: Selection,
   rate: typeof healthRank,
 ): Ranking<T> {
-  const fit = selected(instances, selection);
+  const fit: T[][] = [];
+  const unfit: T[] = [];
+  let [fitCount, hasLive] = [0, false];
+  for (const instance of instances) {
+    if (!isFit(instance, selection)) unfit.push(instance);
+    else if (isMeant(instance, selection)) {
+      (fit[rate(instance)] ??= []).push(instance);
+      fitCount += 1;
+      hasLive ||= instance.nodeStatus !== 'failed';
+    }
+  }
   let others: Levels<T> | undefined;
+  const meant = (): T[] => unfit.filter((instance) => isMeant(instance, selection));
+  // A level without instances is a hole in the array. `flat(0)` removes the holes.
   return {
-    fit: inLevels(fit, rate),
-    fitCount: fit.length,
-    others: () => (others ??= inLevels(fillingUp(instances, fit, selection), rate)),
+    fit: fit.flat(0),
+    fitCount,
+    others: () => (others ??= fillingUp(meant(), hasLive, rate)),
   };
 }
 
 function fillingUp<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
-  fit: readonly T[],
-  selection: Selection,
-): readonly T[] {
-  const unfit = instances.filter((one) => !isFit(one, selection) && isMeant(one, selection));
-  const hasLive = [...fit, ...unfit].some(({ nodeStatus }) => nodeStatus !== 'failed');
-  // Members that are long gone may only have lost gossip. So they are the last resort once all others have failed too.
-  return unfit.filter((one) => mayFillUp(one) && (!hasLive || one.isLongGone !== true));
-}
-
-function inLevels<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
+  unfit: readonly T[],
+  hasLiveFit: boolean,
   rate: typeof healthRank,
 ): Levels<T> {
-  const levels: T[][] = [];
-  for (const instance of instances) (levels[rate(instance)] ??= []).push(instance);
-  // A level without instances is a hole in the array. `flat(0)` removes the holes.
-  return levels.flat(0);
+  const hasLive = hasLiveFit || unfit.some(({ nodeStatus }) => nodeStatus !== 'failed');
+  const others: T[][] = [];
+  for (const instance of unfit.filter(mayFillUp)) {
+    // Members that are long gone may only have lost gossip. So they are the last resort once all others have failed too.
+    if (!hasLive || instance.isLongGone !== true) (others[rate(instance)] ??= []).push(instance);
+  }
+  return others.flat(0);
 }

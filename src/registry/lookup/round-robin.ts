@@ -28,8 +28,8 @@ export class RoundRobin {
     fit: Levels<InstanceKey>,
     random: Random,
   ): number {
-    const accepted = where && hashOf(fit);
-    const key = JSON.stringify([nameKey(service), healthy, zone, hasPort, accepted, ...tags]);
+    const filters = JSON.stringify([nameKey(service), healthy, zone, hasPort, ...tags]);
+    const key = where === undefined ? filters : `${filters} ${hashOf(fit)}`;
     // A counter might be new at each of its uses. If it then began at 0, one instance would get all calls.
     const mayBeBrief = where !== undefined || this.#counters.size >= roundRobinCountersMax;
     const count = this.#counters.get(key) ?? (mayBeBrief ? randomInteger(random, 2 ** 30) : 0);

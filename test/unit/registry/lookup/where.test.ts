@@ -102,15 +102,25 @@ describe('resolve and pick', () => {
     expect(picked.filter((name) => name === 'a').length).toBeLessThan(30);
   });
 
-  it('run the same function again only after a change, however many new ones come between', async () => {
+  it('run a function that is in use again only after a change, however many new ones come between', async () => {
     const { registry, offer } = await open();
     const where = vi.fn<typeof isNew>(isNew);
     registry.pick('api', { where });
+    registry.pick('api', { where });
+    where.mockClear();
     for (let call = 0; call < 2_000; call += 1) registry.pick('api', { where: () => true });
     registry.resolve('api', { where });
-    expect(where).toHaveBeenCalledTimes(4);
+    expect(where).not.toHaveBeenCalled();
     offer('a', '2');
     expect(namesOf(registry.resolve('api', { where }))).toEqual(['a', 'b', 'c']);
+  });
+
+  it('keep no result of a function that was used once', async () => {
+    const { registry } = await open();
+    const where = vi.fn<typeof isNew>(isNew);
+    registry.pick('api', { where });
+    registry.pick('api', { where });
+    expect(where).toHaveBeenCalledTimes(2 * 4);
   });
 
   it('pass the metadata as the definition has parsed it, with its type', async () => {
