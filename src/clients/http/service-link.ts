@@ -124,6 +124,8 @@ export class ServiceLink implements ConnectionOwner {
   retire(): void {
     this.isReusable = false;
     if (this.isIdle) this.socket.destroy();
+    // The socket stays in the agent's pool until it has closed, but must attract no request to its instance.
+    this.isIdle = false;
   }
 
   established(connection: Connection): void {

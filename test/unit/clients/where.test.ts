@@ -58,7 +58,10 @@ function byDispatcher(dispatcher: Dispatcher): Call {
 }
 
 function byAgent(registry: Registry, options: RegistryAgentOptions): Call {
-  const agent = new RegistryAgent(registry, options);
+  return through(new RegistryAgent(registry, options));
+}
+
+function through(agent: RegistryAgent): Call {
   onTestFinished(() => agent.destroy());
   return async () => text((await once(get(url, { agent }), 'response'))[0] as IncomingMessage);
 }
@@ -211,8 +214,10 @@ describe('an instance that becomes rejected', () => {
   it('gets no request through the idle socket of an agent that is full', async () => {
     const { registry, offer } = await open();
     offer('c', '1');
-    const call = byAgent(registry, { where: isNew, maxTotalSockets: 1 });
-    expect(await answersOf(call, 2)).toBe('b');
+    const agent = new RegistryAgent(registry, { where: isNew, maxTotalSockets: 1 });
+    const call = through(agent);
+    expect(await call()).toBe('b');
+    await waitFor(() => Object.keys(agent.freeSockets).length === 1);
     offer('c', '2');
     offer('b', '1');
     expect(await answersOf(call, 2)).toBe('c');
