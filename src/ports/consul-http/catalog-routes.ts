@@ -3,6 +3,7 @@
 import type { Member } from '../../model/member.ts';
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { perList } from '../../registry/lookup/per-list.ts';
 import { filterOf, listOfTexts } from './filter-and-sort.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
@@ -26,18 +27,11 @@ export const catalogRoutes: Routes<ReadRoute> = {
     return {
       key: 'services',
       read: async () => {
-        const instances = () => cluster.allInstances().filter(isIn(cluster, query));
-        const listed = test === undefined ? instances() : await passing(test, instances, cluster);
         // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
         const hasServers =
           test === undefined && cluster.members.some(({ tags }) => hasMeta(tags, query));
-        const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
-        for (const instance of listed) {
-          const all = tagsByName.get(instance.service) ?? new Set();
-          for (const tag of instance.tags) all.add(tag);
-          tagsByName.set(instance.service, all);
-        }
-        return Object.fromEntries(Array.from(tagsByName, ([name, tags]) => [name, [...tags]]));
+        const services = await servicesIn(cluster, query, test);
+        return { ...(hasServers && { consul: [] }), ...Object.fromEntries(services) };
       },
     };
   },
@@ -76,17 +70,38 @@ export const catalogRoutes: Routes<ReadRoute> = {
   },
 };
 
-/** Filters instances by their cached entries. Each registration wakes the list, and to build all entries is slow. */
-async function passing(
-  test: Test,
-  instances: () => readonly ServiceInstance[],
-  { texts }: ConsulCluster,
-): Promise<readonly Pick<ServiceInstance, 'service' | 'tags'>[]> {
-  const entries = (await texts.catalog.of(instances)).map(parsedEntry).filter(test);
-  return (entries as readonly ReturnType<typeof catalogServiceShape>[]).map(
-    ({ ServiceName, ServiceTags }) => ({ service: ServiceName, tags: ServiceTags }),
-  );
+type Tagged = Pick<ServiceInstance, 'service' | 'tags'>;
+type ServiceTags = readonly (readonly [name: string, tags: readonly string[]])[];
+
+/** The selected services. Each registration wakes this list, so it reuses the work for all that has not changed. */
+async function servicesIn(
+  cluster: ConsulCluster,
+  query: URLSearchParams,
+  test: Test | undefined,
+): Promise<ServiceTags> {
+  const instances = () => cluster.allInstances().filter(isIn(cluster, query));
+  if (test !== undefined) {
+    const entries = (await cluster.texts.catalog.of(instances)).map(parsedEntry).filter(test);
+    const shapes = entries as readonly ReturnType<typeof catalogServiceShape>[];
+    return tagsByName(shapes.map((one) => ({ service: one.ServiceName, tags: one.ServiceTags })));
+  }
+  if (query.has('tag') || query.has('node-meta')) return tagsByName(instances());
+  const names = [...cluster.registry.services.keys()];
+  return names.flatMap((name) => tagsOfList(cluster.instances(name)));
 }
+
+/** Lists each spelling of a name, such as `web` and `Web`, as Consul does. */
+function tagsByName(instances: readonly Tagged[]): ServiceTags {
+  const byName = new Map<string, Set<string>>();
+  for (const { service, tags } of instances) {
+    const all = byName.get(service) ?? new Set();
+    for (const tag of tags) all.add(tag);
+    byName.set(service, all);
+  }
+  return Array.from(byName, ([name, tags]) => [name, [...tags]]);
+}
+
+const tagsOfList = perList(tagsByName);
 
 /** Returns a function that lists a member's services. The function applies the URL parameter `filter`. */
 function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
