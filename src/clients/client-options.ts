@@ -17,7 +17,7 @@ import { strategies as registryStrategies } from '../model/strategies.ts';
 import { timerDelay } from '../model/timer.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
-import { parseWhere } from '../registry/lookup/where.ts';
+import { parseWhere } from '../model/where.ts';
 import { parseOutlierDetection } from './outliers/outlier-options.ts';
 import type { OutlierDetectionOptions } from './outliers/outlier-options.ts';
 import { retryBudgetOptions } from './routing/retry-budget.ts';

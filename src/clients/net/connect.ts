@@ -1,6 +1,6 @@
 /** Connects a socket to a service by name, for clients of any protocol on TCP. */
 
-import type { Where } from '../../registry/lookup/where.ts';
+import type { Where } from '../../model/where.ts';
 import { BoundedMap } from '../../model/bounded-map.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';

@@ -6,7 +6,7 @@ import { perList } from './per-list.ts';
 import type { ResolveRequest } from './resolve-request.ts';
 import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
-import type { Where } from './where.ts';
+import type { Where } from '../../model/where.ts';
 
 /** Instances grouped by reliability. The most reliable group comes first. No group is empty. */
 export type Levels<T> = readonly (readonly T[])[];

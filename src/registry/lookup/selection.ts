@@ -2,8 +2,8 @@
 
 import { nameKey } from '../../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../api.ts';
-import { accepts, parseWhere } from './where.ts';
-import type { Where } from './where.ts';
+import { accepts, parseWhere } from '../../model/where.ts';
+import type { Where } from '../../model/where.ts';
 
 export interface Selection {
   /** The tags that an instance must have, in lower case ({@link nameKey}). */

@@ -6,8 +6,8 @@ import { refuseUnknown } from '../../model/known-options.ts';
 import { Followers } from '../../node/follow.ts';
 import type { Follower, Following } from '../../node/follow.ts';
 import type { ChangeSet, FollowServiceOptions, ServiceInstance, WatchOptions } from '../api.ts';
-import { accepts, parseWhere } from '../lookup/where.ts';
-import type { Where } from '../lookup/where.ts';
+import { accepts, parseWhere } from '../../model/where.ts';
+import type { Where } from '../../model/where.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export interface FollowedService<Meta> {
@@ -61,7 +61,7 @@ export function followService<Meta>(
 
 /** Returns a predicate that rejects the instances for which `where` throws, and reports those errors. */
 function reporting(where: Where, report: (error: unknown) => void): Where {
-  return (instance) => {
+  return (instance: ServiceInstance<unknown>) => {
     try {
       return !hasFailed(instance) && accepts(where, instance);
     } catch (error) {

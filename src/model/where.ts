@@ -1,11 +1,19 @@
 /** Runs the user's predicate of the option `where`. */
 
-import { errorMessage } from '../../model/error-message.ts';
-import { FolkmootError } from '../../model/error.ts';
-import { optionError } from '../../model/option-error.ts';
-import type { ResolveOptions, ServiceInstance } from '../api.ts';
+import { errorMessage } from './error-message.ts';
+import { FolkmootError } from './error.ts';
+import { optionError } from './option-error.ts';
 
-export type Where = NonNullable<ResolveOptions['where']>;
+/** The fields of an instance that an error names. */
+interface Named {
+  readonly service: string;
+  readonly node: string;
+  readonly id: string;
+}
+
+/** A look-up passes the instances of the type that its caller has asked for, so the parameter can be of any type. */
+// oxlint-disable-next-line typescript/no-explicit-any -- See above.
+export type Where = (instance: any) => boolean | undefined;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseWhere(where: unknown): Where {
@@ -14,7 +22,7 @@ export function parseWhere(where: unknown): Where {
 }
 
 /** @throws FolkmootError `ERR_OPTION` if the predicate throws, or returns a promise. */
-export function accepts(where: Where, instance: ServiceInstance<unknown>): boolean {
+export function accepts(where: Where, instance: Named): boolean {
   let verdict: unknown;
   try {
     verdict = where(instance);
@@ -33,7 +41,7 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
 
 function whereError(
   where: Where,
-  { service, node, id }: ServiceInstance<unknown>,
+  { service, node, id }: Named,
   what: string,
   reason: string,
   options?: { readonly cause: unknown },
