@@ -8,6 +8,8 @@ import type { Figure, Samples, Scenario } from '../harness/scenario.ts';
 /** The "young process" is killed this long after it has joined. */
 const youngMs = 50;
 const deadlineMs = 40_000;
+/** A cold instance can look slow, and the balancer then avoids it until its probe after 5 s. */
+const warmUpMs = 6_000;
 
 const time = { unit: 'ms', better: 'lower' } as const;
 const figures: Record<string, Figure> = {};
@@ -26,7 +28,7 @@ export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
   about:
-    'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. One instance is then stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member. A negative time means that the instance got its last request before it vanished.',
+    'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. Once all three use it, one instance is stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member.',
   published: { figures: /still|GETs lost|machine|begun/, repeats: 5 },
   kinds: ['ours'],
   figures,
@@ -43,7 +45,10 @@ async function vanishMachine({ network, servers, callers }: Fleet): Promise<Samp
   const victim = servers.at(-1) as FleetProcess;
   await askAll(callers, 'keepSending', { methods: ['GET'], everyMs: 5 });
   // The random part keeps the moment independent of the rhythm of the probes.
-  await pause(2_000 + Math.random() * 1_000);
+  await pause(warmUpMs + Math.random() * 1_000);
+  const isInUse = async (): Promise<boolean> =>
+    (await askAll<number>(callers, 'lastSentTo', victim.host.ip)).every((at) => at > now() - 200);
+  if (!(await until(isInUse, deadlineMs, 100))) throw new Error('a caller avoids the instance');
   victim.child.signal('SIGSTOP');
   const goneAt = now();
   await network.setLinks([victim.host], 'down');
