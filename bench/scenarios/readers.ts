@@ -43,7 +43,7 @@ function sizeOf(nodes: number): Case {
   return { label: nodes.toLocaleString('en'), nodes, profile: 'lan' };
 }
 
-/** The table of COSTS.md. */
+/** One row for each reader. */
 function rowForEachReader(result: Result): string {
   const sizes = [...new Set(result.rows.map(({ caseLabel }) => caseLabel))].join(' / ');
   const cellOf = (wanted: string): string =>
