@@ -1,7 +1,7 @@
 /** After the last fault a cluster converges in bounded time: all live nodes see the same members. */
 
 import fc from 'fast-check';
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import { cases } from '../../support/cases.ts';
 import { lay, networks } from './networks.ts';
 import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
@@ -28,6 +28,27 @@ it('all nodes agree on the members, even if they act on timeouts before they rea
 
 it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
   fc.assert(converges(conflicts), { numRuns: cases(60) });
+});
+
+it('all nodes list the new tags of a node that restarts with them, however soon', () => {
+  const restarts = fc.record({
+    name: fc.constantFrom('n4', 'n5', 'n6'),
+    afterMs: fc.constantFrom(0, 0, 500, 20_000),
+    role: fc.constantFrom('web', 'db'),
+  });
+  const story = fc.array(restarts, { minLength: 1, maxLength: 4 });
+  const property = fc.property(fc.nat(0xffff), story, (seed, steps) => {
+    const { simulation } = newCluster(seed);
+    for (const { name, afterMs, role } of steps) {
+      simulation.crash(name, { host: true });
+      simulation.run(afterMs);
+      simulation.restart(name, { tags: { role }, via: ['n1'] });
+      simulation.runUntilConverged({ withinMs: 60_000 });
+      for (const node of simulation.liveNodes)
+        expect(node.members.get(name)?.tags.get('role')).toBe(role);
+    }
+  });
+  fc.assert(property, { numRuns: cases(60) });
 });
 
 it('all nodes agree on the members after any faults, on any network', () => {

@@ -1,0 +1,115 @@
+/** A node gives up its name only if another process answers to it, and most voters know that other address. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { ipToBytes } from '../../../src/model/address.ts';
+import type { Address } from '../../../src/model/address.ts';
+import { ownVersions } from '../../../src/model/versions.ts';
+import { codec } from '../../../src/wire/codec.ts';
+import { cases } from '../../support/cases.ts';
+import { addressOf, alive, crowd, queryOf, tagsOf } from './messages.ts';
+import { Scene } from './scene.ts';
+
+const [own, rival] = [addressOf('a'), addressOf('r')];
+
+function voteFor({ ip, port }: Address, changes = {}): Uint8Array {
+  const record = { name: 'a', address: ipToBytes(ip), port, tags: null, status: 1, ...ownVersions };
+  return codec.encodeSerf({ kind: 'conflict-response', member: { ...record, ...changes } });
+}
+
+const ballots = {
+  own: voteFor(own),
+  rival: voteFor(rival),
+  'other port': voteFor({ ...own, port: 1 }),
+  'no address': voteFor(own, { address: null }),
+  unknown: codec.encodeSerf({ kind: 'conflict-response', member: null }),
+  'other message': codec.encodeSerf({ kind: 'key-request', key: null }),
+  junk: Uint8Array.of(255),
+};
+const ballot = fc.oneof(
+  fc.constant('own' as const),
+  fc.constantFrom(...(Object.keys(ballots) as (keyof typeof ballots)[])),
+);
+
+const votesOf = (scene: Scene) => new Map(scene.sent('query').map((query) => [query.id, query]));
+
+it('a node keeps its name if it gets a majority of the votes, or nobody votes', () => {
+  const elections = fc.array(fc.array(ballot, { maxLength: 4 }), { minLength: 1, maxLength: 2 });
+  const property = fc.property(elections, (story) => {
+    const scene = new Scene().meet(...crowd(4));
+    scene.host('a', 'answers', rival);
+    for (const votes of story) {
+      scene.clear();
+      // Copies of the claim arrive during the check and during the vote.
+      for (const afterMs of [0, 100, 100]) {
+        scene.hear(alive('a', { address: rival }));
+        scene.advance(afterMs);
+      }
+      expect(scene.dialled('ping', rival)).toHaveLength(1);
+      const queries = [...votesOf(scene).values()];
+      const question = { name: '_serf_conflict', payload: codec.encodeText('a'), flags: 0 };
+      expect(queries).toMatchObject([question]);
+      const { time = 0, id = 0 } = queries[0] ?? {};
+      for (const [index, vote] of votes.entries()) {
+        const [from, payload] = [`m${index + 1}`, ballots[vote]];
+        scene.hear({ kind: 'query-response', time, id, from, flags: 0, payload });
+      }
+      scene.advance(5_000);
+      const matching = votes.filter((vote) => vote === 'own').length;
+      const stays = votes.length === 0 || 2 * matching > votes.length;
+      const count = { matching, responses: votes.length };
+      expect(scene.outputs('name-lost')).toMatchObject(stays ? [] : [count]);
+      expect(scene.notes('name conflict settled')).toMatchObject([
+        { level: stays ? 'info' : 'error', fields: { outcome: stays ? 'stay' : 'give up' } },
+      ]);
+      expect(scene.member('a')).toMatchObject({ ...own, status: 'alive' });
+    }
+  });
+  fc.assert(property, { numRuns: cases(1_000) });
+});
+
+const disputes = fc.record({
+  mode: fc.constantFrom('answers', 'answers', 'silent', 'refuses'),
+  nameConflictResolution: fc.constantFrom(true, true, false),
+  leaves: fc.constantFrom(false, false, true),
+  actsAtOnce: fc.constantFrom(false, false, true),
+});
+
+it('a running node reports a rival that answers, and calls a vote only if votes are on', () => {
+  const property = fc.property(disputes, ({ mode, leaves, ...options }) => {
+    const scene = new Scene(options).meet('b');
+    scene.host('a', mode, rival);
+    scene.hear(alive('a', { address: rival }));
+    if (leaves) scene.command({ kind: 'leave' });
+    scene.advance(1_000);
+    const isDisputed = options.actsAtOnce || (mode === 'answers' && !leaves);
+    expect(scene.notes('uses the name of this node')).toHaveLength(Number(isDisputed));
+    expect(votesOf(scene).size).toBe(Number(isDisputed && options.nameConflictResolution));
+  });
+  fc.assert(property, { numRuns: cases(1_000) });
+});
+
+it('a member votes for the address that it lists, and not on its own name', () => {
+  const standings = fc.constantFrom('alive', 'leaving', 'left', 'failed', 'pruned', 'new', 'own');
+  const property = fc.property(standings, (standing) => {
+    const scene = new Scene();
+    if (standing !== 'new') scene.hear(alive('x', { role: 'web' }));
+    if (standing === 'pruned') {
+      scene.make('x', 'failed');
+      scene.command({ kind: 'force-leave', name: 'x', prune: true });
+    } else if (standing !== 'new' && standing !== 'own') scene.make('x', standing);
+    const payload = codec.encodeText(standing === 'own' ? 'a' : 'x');
+    scene.hear(queryOf({ name: '_serf_conflict', payload }));
+    const votes = scene
+      .sent('query-response', addressOf('w'))
+      .map((response) => codec.decodeSerf(response.payload ?? new Uint8Array(0)));
+    const status = ['alive', 'leaving', 'left', 'failed'].indexOf(standing) + 1;
+    const { ip, port } = addressOf('x');
+    const record = { name: 'x', address: ipToBytes(ip), port, tags: tagsOf('web'), status };
+    const vote = { value: { member: status > 0 ? record : null } };
+    expect(votes).toMatchObject(standing === 'own' ? [] : [vote]);
+    expect(scene.outputs('query')).toEqual([]);
+    expect(scene.notes('not answered')).toEqual([]);
+  });
+  fc.assert(property, { numRuns: cases(500) });
+});

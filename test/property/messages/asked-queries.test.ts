@@ -1,0 +1,133 @@
+/** A query reports each ack and response once, and ends as soon as all expected members have answered. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Command } from '../../../src/core/input.ts';
+import { runningQueriesMax } from '../../../src/core/messaging/queries.ts';
+import type { QueryFilter } from '../../../src/model/serf-message.ts';
+import { codec } from '../../../src/wire/codec.ts';
+import { cases } from '../../support/cases.ts';
+import { alive, crowd, tagsOf } from '../membership/messages.ts';
+import { Scene, outcomeOf } from '../membership/scene.ts';
+
+type Asking = Extract<Command, { kind: 'query' }>;
+
+function ask(scene: Scene, changes: Partial<Asking> = {}) {
+  const request = { name: 'load', payload: new Uint8Array(0), filters: [], relayFactor: 0 };
+  return scene.command({
+    kind: 'query',
+    ...request,
+    requestAck: false,
+    timeoutMs: 500,
+    ...changes,
+  });
+}
+
+/** Each list of filters, with the live members that it selects. */
+const selections = fc.constantFrom<readonly [readonly QueryFilter[], readonly string[]]>(
+  [[], ['a', 'b', 'c']],
+  [[{ kind: 'nodes', names: ['b', 'x'] }], ['b']],
+  [[{ kind: 'tag', tag: 'role', expression: 'web' }], ['a', 'c']],
+);
+
+const reply = fc.record({
+  from: fc.constantFrom('a', 'b', 'c'),
+  isAck: fc.boolean(),
+  flaw: fc.constantFrom(...Array<'none'>(6).fill('none'), 'id', 'time', 'name'),
+});
+
+const queries = fc.record({
+  selection: selections,
+  kind: fc.constantFrom('plain', 'with acks', 'ping'),
+  timeoutMs: fc.constantFrom(500, undefined),
+  isEnded: fc.boolean(),
+  replies: fc.array(reply, { maxLength: 16, size: 'max' }),
+});
+
+it('a query ends when all have answered, on request or at its timeout, and tells who has answered', () => {
+  const property = fc.property(queries, ({ selection, kind, timeoutMs, isEnded, replies }) => {
+    const [filters, expected] = selection;
+    const scene = new Scene({ tags: tagsOf('web') }).meet('b', 'c', 'x');
+    scene.hear(alive('c', { incarnation: 2, role: 'web' }));
+    scene.make('x', 'failed');
+    const [name, requestAck] = [kind === 'ping' ? '_serf_ping' : 'load', kind !== 'plain'];
+    const call = ask(scene, { name, filters, requestAck, timeoutMs });
+    const [askedAt, lastsMs] = [scene.now, timeoutMs ?? 3_200];
+    scene.advance(200);
+    const sent = scene.sent('query')[0];
+    const encoded = filters.length > 0 ? filters.map((each) => codec.encodeFilter(each)) : null;
+    expect(sent).toMatchObject({ filters: encoded, flags: Number(requestAck), sourceNode: 'a' });
+    expect(sent?.timeoutNs).toBe(lastsMs * 1e6);
+    expect(scene.outputs('query')).toHaveLength(Number(kind !== 'ping' && expected.includes('a')));
+
+    const [acks, responses, progress]: [string[], string[], unknown[]] = [[], [], []];
+    const counts = { queryDuplicateAcks: 0, queryDuplicateResponses: 0 };
+    const drops: Record<string, number> = {};
+    let isAnswered = false;
+    for (const { from, isAck, flaw } of replies) {
+      const payload = isAck ? undefined : codec.encodeText(from);
+      scene.hear({
+        kind: 'query-response',
+        time: flaw === 'time' ? 2n ** 60n : Number(sent?.time),
+        id: Number(sent?.id) + Number(flaw === 'id'),
+        from: flaw === 'name' ? from.repeat(1_025) : from,
+        flags: Number(isAck),
+        payload: payload ?? null,
+      });
+      const answered = isAck ? acks : responses;
+      if (isAnswered || flaw !== 'none') {
+        const reason = flaw === 'name' && !isAnswered ? 'bad-name' : 'late';
+        drops[reason] = (drops[reason] ?? 0) + 1;
+      } else if (answered.includes(from))
+        counts[isAck ? 'queryDuplicateAcks' : 'queryDuplicateResponses'] += 1;
+      else {
+        answered.push(from);
+        progress.push({ from, payload });
+      }
+      isAnswered = expected.every(
+        (each) =>
+          (kind === 'ping' || responses.includes(each)) && (!requestAck || acks.includes(each)),
+      );
+      expect(call.result !== undefined).toBe(isAnswered);
+    }
+    if (isEnded) scene.command({ kind: 'end-query', command: call.id });
+    scene.advance(lastsMs);
+
+    const end = isAnswered ? 'answered' : isEnded ? 'ended' : 'timeout';
+    const duplicates = counts.queryDuplicateAcks + counts.queryDuplicateResponses;
+    const summary = { expected, acks, responses, duplicates, end };
+    expect(call.result).toEqual({ ok: true, value: { kind: 'query', summary } });
+    expect(call.at).toBe(askedAt + (end === 'timeout' ? lastsMs : 200));
+    expect(scene.outputs('query-progress')).toMatchObject(progress);
+    expect(scene.drops).toEqual(drops);
+    const totals = { queryAcks: acks.length, queryResponses: responses.length, ...counts };
+    expect(scene.engine.stats().measures).toMatchObject(totals);
+  });
+  fc.assert(property, { numRuns: cases(1_500) });
+});
+
+it('a query takes no more answers than a cluster can have members', () => {
+  const property = fc.property(fc.integer({ min: 2, max: 5 }), (membersMax) => {
+    const scene = new Scene({ membersMax }).meet('b');
+    ask(scene);
+    scene.advance(200);
+    const { time = 0, id = 0 } = scene.sent('query')[0] ?? {};
+    for (const from of [...crowd(membersMax, 'x').map((name) => name.padEnd(1_024)), 'y'])
+      scene.hear({ kind: 'query-response', time, id, from, flags: 0, payload: null });
+    expect(scene.outputs('query-progress')).toHaveLength(membersMax);
+    expect(scene.drops).toEqual({ overload: 1 });
+  });
+  fc.assert(property, { numRuns: cases(50) });
+});
+
+it('a node refuses a query while too many are running, and takes one when another has ended', () => {
+  const property = fc.property(fc.nat(runningQueriesMax - 1), (ending) => {
+    const scene = new Scene();
+    const calls = Array.from({ length: runningQueriesMax }, () => ask(scene));
+    expect(calls.filter(({ result }) => result !== undefined)).toEqual([]);
+    expect(outcomeOf(ask(scene))).toBe('ERR_OVERLOAD');
+    scene.command({ kind: 'end-query', command: calls[ending]?.id ?? 0 });
+    expect(outcomeOf(ask(scene))).toBeUndefined();
+  });
+  fc.assert(property, { numRuns: cases(10) });
+});

@@ -1,0 +1,165 @@
+/** A node handles each query once, if the filters select it, and its answer goes to the node that has asked. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { openQueriesMax } from '../../../src/core/messaging/received-queries.ts';
+import { queryFlags } from '../../../src/model/serf-message.ts';
+import { codec } from '../../../src/wire/codec.ts';
+import { cases } from '../../support/cases.ts';
+import { addressOf, alive, crowd, queryOf, tagsOf } from '../membership/messages.ts';
+import { Scene, outcomeOf } from '../membership/scene.ts';
+
+const answer = codec.encodeText('0.5');
+const respond = (scene: Scene, query: number): string | undefined =>
+  outcomeOf(scene.command({ kind: 'respond', query, payload: answer }));
+const roleFilter = (expression: string): Uint8Array =>
+  codec.encodeFilter({ kind: 'tag', tag: 'role', expression });
+
+const querySlots = 4;
+const arrivals = fc.array(
+  fc.record({
+    time: fc.integer({ min: 1, max: 9 }),
+    id: fc.nat(1),
+    flags: fc.constantFrom(0, queryFlags.ack, queryFlags.noBroadcast),
+    role: fc.constantFrom(undefined, 'web', 'db'),
+    name: fc.constantFrom('load', 'load', '_serf_ping', '_serf_unknown'),
+  }),
+  { minLength: 2, maxLength: 10 },
+);
+
+it('a recent query is delivered, acked and forwarded once, and none from before a restart', () => {
+  const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (story, queryTime) => {
+    const startClocks = { memberTime: 1, eventTime: 1, queryTime };
+    const scene = new Scene({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
+    const seen = new Set<string>();
+    let [clock, unknown]: [number, number] = [queryTime, 0];
+    for (const { role, ...query } of story) {
+      const { time, id, flags, name } = query;
+      scene.clear();
+      const at = scene.now;
+      scene.hear(queryOf({ ...query, filters: role === undefined ? null : [roleFilter(role)] }));
+      scene.advance(1_500);
+      clock = Math.max(clock, time + 1);
+      const isNew = !seen.has(`${time} ${id}`) && time >= Math.max(queryTime, clock - querySlots);
+      seen.add(`${time} ${id}`);
+      const isSelected = isNew && role !== 'db';
+      const delivered = { query: { time, name, from: 'w', deadlineAt: at + 1_000 } };
+      expect(scene.outputs('query')).toMatchObject(
+        isSelected && name === 'load' ? [delivered] : [],
+      );
+      const ack = { to: addressOf('w'), time, id, from: 'a', flags: queryFlags.ack };
+      const isAcked = isSelected && flags === queryFlags.ack;
+      expect(scene.sent('query-response')).toMatchObject(isAcked ? [ack] : []);
+      expect(scene.sent('query').length > 0).toBe(isNew && flags !== queryFlags.noBroadcast);
+      unknown += Number(isSelected && name === '_serf_unknown');
+    }
+    expect(scene.drops).toEqual(unknown > 0 ? { 'unknown-type': unknown } : {});
+  });
+  fc.assert(property, { numRuns: cases(1_000) });
+});
+
+const steps = fc.array(
+  fc.oneof(
+    fc.record({
+      lastsMs: fc.constantFrom(100, 200),
+      hasAddress: fc.constantFrom(true, true, false),
+    }),
+    fc.record({ responds: fc.nat(2) }),
+    fc.record({ waitsMs: fc.constantFrom(100, 100, 1) }),
+  ),
+  { minLength: 6, maxLength: 20 },
+);
+
+it('a query can be answered once, until its deadline', () => {
+  const property = fc.property(steps, (story) => {
+    const scene = new Scene();
+    const open: { time: number; until: number; hasAddress: boolean }[] = [];
+    for (const step of story) {
+      if ('waitsMs' in step) scene.advance(step.waitsMs);
+      if ('lastsMs' in step) {
+        const { lastsMs, hasAddress } = step;
+        const time = open.length + 1;
+        open.push({ time, until: scene.now + lastsMs, hasAddress });
+        const address = hasAddress ? {} : { address: new Uint8Array(0) };
+        scene.hear(queryOf({ time, timeoutNs: lastsMs * 1e6, ...address }));
+      }
+      if (!('responds' in step)) continue;
+      const index = open.length - 1 - step.responds;
+      const [query, before] = [open[index], scene.sent('query-response').length];
+      const drops = scene.drops['bad-address'] ?? 0;
+      const outcome = respond(scene, scene.outputs('query')[index]?.query.id ?? -1);
+      const isOpen = query !== undefined && scene.now <= query.until;
+      const isSent = isOpen && query.hasAddress;
+      expect(outcome).toBe(isSent ? 'ok' : 'ERR_QUERY_CLOSED');
+      expect(scene.drops['bad-address'] ?? 0).toBe(drops + Number(isOpen && !isSent));
+      const response = { to: addressOf('w'), time: query?.time, flags: 0, payload: answer };
+      expect(scene.sent('query-response').slice(before)).toMatchObject(isSent ? [response] : []);
+      if (isSent) query.until = 0;
+    }
+  });
+  fc.assert(property, { numRuns: cases(1_500) });
+});
+
+it('if too many queries wait for an answer, only the oldest are closed', () => {
+  const property = fc.property(fc.integer({ min: 1, max: 3 }), (excess) => {
+    const scene = new Scene();
+    for (let time = 1; time <= openQueriesMax + excess; time += 1) scene.hear(queryOf({ time }));
+    const outcomes = scene
+      .outputs('query')
+      .slice(0, excess + 1)
+      .map(({ query }) => respond(scene, query.id));
+    expect(outcomes).toEqual([...Array<string>(excess).fill('ERR_QUERY_CLOSED'), 'ok']);
+  });
+  fc.assert(property, { numRuns: cases(10) });
+});
+
+const relayings = fc.record({
+  relayFactor: fc.nat(4),
+  others: fc.array(fc.constantFrom('alive', 'alive', 'leaving', 'failed', 'old'), { maxLength: 4 }),
+  isRoomy: fc.constantFrom(true, true, true, false),
+  seed: fc.nat(),
+});
+
+it('copies of an answer go through so many other live members that can relay, if the cluster has that many', () => {
+  const property = fc.property(relayings, ({ relayFactor, others, isRoomy, seed }) => {
+    const scene = new Scene(isRoomy ? {} : { queryResponseBytesMax: 60 }, seed);
+    const names = crowd(others.length);
+    for (const [index, standing] of others.entries()) {
+      const name = names[index] as string;
+      if (standing === 'old')
+        scene.hear({ ...alive(name), versions: Uint8Array.of(1, 4, 2, 2, 5, 5) });
+      else scene.meet(name).make(name, standing);
+    }
+    scene.hear(queryOf({ relayFactor }));
+    expect(respond(scene, scene.outputs('query')[0]?.query.id ?? 0)).toBe('ok');
+    const able = names
+      .filter((_, index) => others[index] === 'alive')
+      .map((name) => addressOf(name).ip);
+    const isWanted = relayFactor > 0 && others.length >= relayFactor;
+    const relays = new Set(scene.sent('relay').map(({ to }) => to.ip));
+    expect(relays.size).toBe(isWanted && isRoomy ? Math.min(relayFactor, able.length) : 0);
+    expect(able).toEqual(expect.arrayContaining([...relays]));
+    expect(scene.drops).toEqual(isWanted && !isRoomy ? { 'too-large': 1 } : {});
+    for (const { message, destinationName } of scene.sent('relay')) {
+      expect(destinationName).toBe('w');
+      expect(codec.decodeSerf(message)).toMatchObject({ value: { from: 'a', payload: answer } });
+    }
+  });
+  fc.assert(property, { numRuns: cases(1_500) });
+});
+
+it('costly filters exhaust the budget of their own packet, and of no later one', () => {
+  const property = fc.property(fc.integer({ min: 15, max: 20 }), (count) => {
+    const scene = new Scene();
+    // Each filter selects every node, and costs about a tenth of the budget.
+    const costly = (id: number) => queryOf({ id, filters: [roleFilter(`|a{980}${id}`)] });
+    scene.hear(...Array.from({ length: count }, (_, id) => costly(id)));
+    const delivered = scene.outputs('query').length;
+    expect(delivered).toBeLessThan(count);
+    expect(scene.drops).toEqual({ 'too-large': count - delivered });
+    scene.advance(1);
+    scene.hear(costly(count));
+    expect(scene.outputs('query')).toHaveLength(delivered + 1);
+  });
+  fc.assert(property, { numRuns: cases(10) });
+});

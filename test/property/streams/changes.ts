@@ -1,0 +1,65 @@
+/** Drawn changes of two members, played on a real engine: the facts of each change, and the lists around it. */
+
+import fc from 'fast-check';
+import type { Fact } from '../../../src/model/fact.ts';
+import type { Member } from '../../../src/model/member.ts';
+import { addressOf, alive, dead } from '../membership/messages.ts';
+import { Scene } from '../membership/scene.ts';
+
+const action = fc.record({
+  name: fc.constantFrom('x', 'x', 'y'),
+  does: fc.constantFrom(
+    'runs',
+    'runs',
+    'runs',
+    'is suspected',
+    'dies',
+    'dies',
+    'leaves',
+    'is pruned',
+  ),
+  role: fc.constantFrom('web', 'web', 'db'),
+  port: fc.constantFrom(1, 1, 1, 2),
+});
+
+type Action = typeof action extends fc.Arbitrary<infer Drawn> ? Drawn : never;
+
+export const actions = fc.array(action, { minLength: 6, maxLength: 24, size: 'max' });
+
+export interface Change {
+  readonly name: string;
+  readonly at: number;
+  readonly facts: readonly Fact[];
+  /** The member's records, if it is listed. */
+  readonly before: Member | undefined;
+  readonly after: Member | undefined;
+}
+
+type Present = Member & { readonly status: 'alive' | 'suspect' | 'leaving' };
+
+export function isPresent(member: Member | undefined): member is Present {
+  return member !== undefined && member.status !== 'failed' && member.status !== 'left';
+}
+
+export function changesOf(story: readonly Action[]): Change[] {
+  const scene = new Scene({ actsAtOnce: true, deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
+  return story.map(({ name, does, role, port }, index) => {
+    const listed = (): Member | undefined => scene.status(name) && scene.member(name);
+    scene.advance(2);
+    scene.clear();
+    const before = listed();
+    const incarnation = index + 1;
+    if (does === 'runs') {
+      const address = isPresent(before) ? before : { ...addressOf(name), port };
+      scene.hear(alive(name, { incarnation, role, address }));
+    } else if (does === 'is suspected')
+      scene.hear({ kind: 'suspect', node: name, incarnation, from: 'w' });
+    else if (does === 'dies') scene.hear(dead(name, incarnation, 'w'));
+    else if (before !== undefined) {
+      const prune = does === 'is pruned' && before.status === 'left';
+      scene.hear({ kind: 'leave-intent', node: name, time: incarnation, prune });
+    }
+    const facts = scene.outputs('fact').map(({ fact }) => fact);
+    return { name, at: scene.now, facts, before, after: listed() };
+  });
+}

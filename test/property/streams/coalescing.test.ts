@@ -1,0 +1,102 @@
+/** A burst is emitted when it pauses, has lasted for a period or fills the buffer, with the latest events of each name. */
+
+import fc from 'fast-check';
+import { Subject, VirtualTimeScheduler } from 'rxjs';
+import { expect, it } from 'vitest';
+import { bufferedEventsMax, coalesceEvents } from '../../../src/streams/coalesce.ts';
+import type { Coalescable } from '../../../src/streams/coalesce-user-events.ts';
+import { cases } from '../../support/cases.ts';
+
+const [periodMs, quiescentMs] = [305, 101];
+
+type Numbered = Coalescable & { readonly id: number };
+
+const arrivals = fc.array(
+  fc.record({
+    afterMs: fc.constantFrom(0, 0, 50, 100, 100, 150, 400),
+    name: fc.constantFrom('deploy', 'flush'),
+    time: fc.nat(3),
+    coalesce: fc.constantFrom(true, true, true, false),
+  }),
+  { maxLength: 20, size: 'max' },
+);
+
+function latestOf(burst: readonly Numbered[]): Numbered[] {
+  return burst.filter(
+    (one) => !burst.some(({ name, time }) => name === one.name && time > one.time),
+  );
+}
+
+it('each burst yields the events with the highest Lamport time of their name, on time and in order', () => {
+  const endings = fc.constantFrom('goes on', 'completes', 'fails', 'unsubscribes');
+  const property = fc.property(arrivals, endings, (story, ending) => {
+    const scheduler = new VirtualTimeScheduler();
+    const source = new Subject<Numbered>();
+    const seen: (Numbered & { readonly at: number })[] = [];
+    let end: unknown;
+    const subscription = source
+      .pipe(coalesceEvents({ periodMs, quiescentMs, scheduler }))
+      .subscribe({
+        next: (event) => seen.push({ ...event, at: scheduler.now() }),
+        error: (error: unknown) => (end = error),
+        complete: () => (end = 'completes'),
+      });
+
+    const dueAt = new Map<number, number>();
+    let [now, startedAt, lastAt, burst] = [0, 0, 0, [] as Numbered[]];
+    const burstEndsAt = (): number => Math.min(startedAt + periodMs, lastAt + quiescentMs);
+    const flush = (at: number): void => {
+      for (const { id } of latestOf(burst)) dueAt.set(id, at);
+      burst = [];
+    };
+    for (const [id, { afterMs, ...fields }] of story.entries()) {
+      const event = { ...fields, id };
+      now += afterMs;
+      scheduler.schedule(() => source.next(event), now);
+      if (burstEndsAt() < now) flush(burstEndsAt());
+      if (!event.coalesce) dueAt.set(id, now);
+      else {
+        if (burst.push(event) === 1) startedAt = now;
+        lastAt = now;
+      }
+    }
+    scheduler.schedule(() => {
+      if (ending === 'completes') source.complete();
+      if (ending === 'fails') source.error(ending);
+      if (ending === 'unsubscribes') subscription.unsubscribe();
+    }, now);
+    scheduler.flush();
+    if (ending === 'goes on' || ending === 'completes')
+      flush(ending === 'goes on' ? burstEndsAt() : now);
+
+    expect(new Map(seen.map(({ id, at }) => [id, at]))).toEqual(dueAt);
+    expect(seen).toHaveLength(dueAt.size);
+    const held = seen.filter(({ coalesce }) => coalesce);
+    expect(held).toEqual(held.toSorted((one, other) => one.at - other.at || one.time - other.time));
+    expect(end).toBe(ending === 'completes' || ending === 'fails' ? ending : undefined);
+    if (ending === 'goes on') return;
+    // No timer outlives the subscription.
+    expect([scheduler.now(), source.observed]).toEqual([now, false]);
+  });
+  fc.assert(property, { numRuns: cases(2_000) });
+});
+
+it('a full buffer is emitted at once, and replaced events take no room in it', () => {
+  const property = fc.property(fc.integer({ min: 2, max: 5 }), (replaced) => {
+    const source = new Subject<Coalescable>();
+    let count = 0;
+    source
+      .pipe(coalesceEvents({ scheduler: new VirtualTimeScheduler() }))
+      .subscribe(() => (count += 1));
+    for (const bursts of [0, 1]) {
+      for (let each = 0; each < replaced; each += 1)
+        source.next({ name: 'e', time: 1, coalesce: true });
+      for (let each = 1; each < bufferedEventsMax; each += 1)
+        source.next({ name: each < 9 ? 'e' : `e${each}`, time: 2, coalesce: true });
+      expect(count).toBe(bursts * bufferedEventsMax);
+      source.next({ name: 'last', time: 2, coalesce: true });
+      expect(count).toBe((bursts + 1) * bufferedEventsMax);
+    }
+  });
+  fc.assert(property, { numRuns: cases(10) });
+});

@@ -1,0 +1,199 @@
+/** The streams of a view report exactly the changes of its member list, in the same order to every subscriber. */
+
+import { inspect } from 'node:util';
+import fc from 'fast-check';
+import { merge, take } from 'rxjs';
+import { expect, it } from 'vitest';
+import { Journal } from '../../../src/journal/journal.ts';
+import type { Member } from '../../../src/model/member.ts';
+import { MemberView, pendingUpdatesMax } from '../../../src/streams/member-view.ts';
+import { cases } from '../../support/cases.ts';
+import { actions, changesOf, isPresent } from './changes.ts';
+import type { Change } from './changes.ts';
+
+/** The events that the manual promises for a change. */
+function eventsOf({ before, after }: Change): object[] {
+  if (after === undefined)
+    return before ? [{ kind: 'member-reap', members: [{ status: 'left' }] }] : [];
+  if (!isPresent(after)) {
+    const kind = after.status === 'left' ? 'member-leave' : 'member-failed';
+    return before?.status === after.status ? [] : [{ kind, members: [after] }];
+  }
+  if (!isPresent(before)) return [{ kind: 'member-join', members: [after] }];
+  const kind = after.nodeState === 'suspect' ? 'member-suspect' : 'member-refuted';
+  const update = { kind: 'member-update', members: [after], previous: [before.tags] };
+  return [
+    ...(before.nodeState === after.nodeState ? [] : [{ kind, members: [after] }]),
+    ...(before.tags.get('role') === after.tags.get('role') ? [] : [update]),
+  ];
+}
+
+it('each change of the list is one event with its time and cause, on the stream that it belongs to', () => {
+  const property = fc.property(actions, (story) => {
+    const view = new MemberView();
+    const [events, statuses, causes]: [unknown[], unknown[], unknown[]] = [[], [], []];
+    const streams = { member: view.member$, suspicion: view.suspicion$ };
+    for (const [name, stream] of Object.entries(streams)) {
+      merge(stream).subscribe((event) => {
+        const isSuspicion = /suspect|refuted/.test(event.kind);
+        events.push(isSuspicion === (name === 'suspicion') ? event : name);
+      });
+    }
+    view.status$.subscribe((status) => statuses.push(status));
+    view.changed$.subscribe((name) => causes.push([name, view.cause().kind]));
+    for (const change of changesOf(story)) {
+      const { name, at, before, after } = change;
+      view.apply(change.facts);
+      const [from, to] = [before?.status ?? 'none', after?.status ?? 'none'];
+      const cause = { kind: change.facts[0]?.cause.kind, via: '10.119.0.0:7946' };
+      expect(events.splice(0)).toMatchObject(
+        eventsOf(change).map((event) => ({ ...event, at, cause })),
+      );
+      const status = { from, to, at, cause, member: { name, status: after?.status ?? from } };
+      expect(statuses.splice(0)).toMatchObject(from === to ? [] : [status]);
+      expect(causes.splice(0)[0]).toEqual(before === after ? undefined : [name, cause.kind]);
+      expect(view.members.get(name)).toEqual(after);
+      const since = after?.nodeState === before?.nodeState ? before?.nodeStateSince : at;
+      expect(after?.nodeStateSince).toBe(after && since);
+    }
+  });
+  fc.assert(property, { numRuns: cases(600) });
+});
+
+it('members$ emits once for each batch that changes the list, and all streams complete at the end', () => {
+  const property = fc.property(actions, fc.boolean(), (story, isByCheckpoint) => {
+    const [view, source] = [new MemberView(), new MemberView()];
+    const lists: (readonly Member[])[] = [];
+    let [calls, completed] = [0, 0];
+    view.members$.subscribe((list) => lists.push(list));
+    const stop = view.members$.onChange(() => (calls += 1));
+    for (const stream of [
+      view.members$,
+      view.member$,
+      view.status$,
+      view.suspicion$,
+      view.changed$,
+    ])
+      merge<[unknown]>(stream).subscribe({ complete: () => (completed += 1) });
+    expect(lists).toEqual([[]]);
+    for (const [index, { facts, before, after, at }] of changesOf(story).entries()) {
+      const [listsBefore, callsBefore] = [lists.length, calls];
+      if (index === 5) stop();
+      source.apply(facts);
+      if (isByCheckpoint) view.reset({ members: structuredClone([...source.known.values()]) }, at);
+      else view.apply(facts);
+      expect(lists.length - listsBefore).toBe(Number(before !== after));
+      expect(calls - callsBefore).toBe(Number(before !== after && index < 5));
+      expect(view.members$.getSnapshot()).toBe(lists.at(-1));
+      expect(lists.at(-1)).toEqual([...source.members.values()]);
+      expect(view.known).toEqual(source.known);
+      expect(JSON.stringify(view.members)).toBe(JSON.stringify(source.members));
+    }
+    view.close();
+    expect(completed).toBe(5);
+  });
+  fc.assert(property, { numRuns: cases(400) });
+});
+
+it('a subscriber that causes changes in its callback alters neither the events nor their order', () => {
+  const property = fc.property(actions, fc.constantFrom('member$', 'members$'), (story, stream) => {
+    const batches = changesOf(story).map(({ facts }) => facts);
+    const [plain, view] = [new MemberView(), new MemberView()];
+    const [expected, seen]: [unknown[], unknown[]] = [[], []];
+    plain.member$.subscribe((event) => expected.push(event));
+    for (const facts of batches) plain.apply(facts);
+
+    const applyNext = (): void => view.apply(batches.shift() ?? []);
+    let list: unknown;
+    if (stream === 'member$') view.member$.subscribe(applyNext);
+    view.member$.subscribe((event) => seen.push(event));
+    view.members$.subscribe((members) => {
+      list = members;
+      if (stream === 'members$') applyNext();
+    });
+    do {
+      expect(list).toBe(view.members$.getSnapshot());
+      applyNext();
+    } while (batches.length > 0);
+    expect(seen).toEqual(expected);
+    expect(list).toEqual([...plain.members.values()]);
+  });
+  fc.assert(property, { numRuns: cases(400) });
+});
+
+it('too many changes from a callback are refused, and any number from outside is applied', () => {
+  const property = fc.property(fc.constantFrom('web', 'db'), (role) => {
+    const facts = changesOf([{ name: 'x', does: 'runs', role, port: 1 }])[0]?.facts ?? [];
+    const cause = { kind: 'checkpoint' } as const;
+    const noise = (count: number) =>
+      Array.from(
+        { length: count },
+        () => ({ kind: 'node-forgotten', name: 'z', at: 0, cause }) as const,
+      );
+    const view = new MemberView();
+    const outcomes: string[] = [];
+    view.member$.pipe(take(1)).subscribe(() => {
+      for (const count of [pendingUpdatesMax - facts.length, 1]) {
+        try {
+          view.apply(noise(count));
+          outcomes.push('queued');
+        } catch {
+          outcomes.push('refused');
+        }
+      }
+    });
+    view.apply(facts);
+    expect(outcomes).toEqual(['queued', 'refused']);
+    expect(() => view.apply(noise(pendingUpdatesMax + 1))).not.toThrow();
+  });
+  fc.assert(property, { numRuns: cases(10) });
+});
+
+it('the members read like a map, and they, their events and their facts are readable in JSON and in the console', () => {
+  const property = fc.property(actions, (story) => {
+    const journal = new Journal();
+    const view = new MemberView({ journal });
+    const texts: string[] = [];
+    view.member$.subscribe((event) => texts.push(JSON.stringify(event)));
+    for (const { facts } of changesOf(story)) view.apply(facts);
+    texts.push(...journal.entries.map((entry) => JSON.stringify(entry)));
+    // Plain JSON has `{}` for a map, and an object with the key "0" for bytes.
+    expect(texts.filter((text) => /\{\}|\{"0":/.test(text))).toEqual([]);
+    const { members } = view;
+    const map = new Map(members);
+    const visits: unknown[] = [];
+    members.forEach((member, name, all) => visits.push([name, member, all === members]));
+    expect(visits).toEqual([...map].map((entry) => [...entry, true]));
+    expect([members.size, members.has('x'), inspect(members)]).toEqual([
+      map.size,
+      map.has('x'),
+      inspect(map),
+    ]);
+    for (const [name, { tags, meta, port }] of members.entries()) {
+      const shown = {
+        port,
+        tags: Object.fromEntries(tags),
+        meta: Buffer.from(meta).toString('base64'),
+      };
+      expect(JSON.parse(JSON.stringify(members))).toMatchObject({ [name]: shown });
+    }
+  });
+  fc.assert(property, { numRuns: cases(200) });
+});
+
+it('a view equals any checkpoint that it gets, even one from an unrelated history', () => {
+  const property = fc.property(actions, actions, (heard, other) => {
+    const [view, source] = [new MemberView(), new MemberView()];
+    for (const { facts } of changesOf(heard)) view.apply(facts);
+    for (const { facts } of changesOf(other)) source.apply(facts);
+    const causes = new Set(['checkpoint']);
+    view.changed$.subscribe(() => causes.add(view.cause().kind));
+    view.reset({ members: structuredClone([...source.known.values()]) }, 0);
+    expect(view.known).toEqual(source.known);
+    expect(JSON.parse(JSON.stringify(view.members))).toEqual(
+      JSON.parse(JSON.stringify(source.members)),
+    );
+    expect([...causes]).toEqual(['checkpoint']);
+  });
+  fc.assert(property, { numRuns: cases(800) });
+});
