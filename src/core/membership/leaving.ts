@@ -51,7 +51,6 @@ export class Leaving {
     ctx.localState = 'leaving';
     this.#isQuick = isQuick;
     const time = ctx.memberClock.time;
-    ctx.memberClock.increment();
     const node = ctx.options.name;
     const intent = { kind: 'leave-intent', time, node, prune: false } as const;
     handleLeaveIntent(ctx, intent, cause);
