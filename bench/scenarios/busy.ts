@@ -1,10 +1,11 @@
 /** How well clients choose among instances whose queues are in use. */
 
 import { seededRandom } from '../../src/model/random.ts';
+import { drawScene } from '../clients/busy-fleet/drawn-scenes.ts';
 import { isClearlyWorse } from '../clients/busy-fleet/model.ts';
 import type { Outcome } from '../clients/busy-fleet/model.ts';
 import { rules } from '../clients/busy-fleet/rules.ts';
-import { drawScene, scenes } from '../clients/busy-fleet/scenes.ts';
+import { scenes } from '../clients/busy-fleet/scenes.ts';
 import type { Scene } from '../clients/busy-fleet/scenes.ts';
 import { libraries, playOnSockets, strategies } from '../clients/busy-fleet/sockets.ts';
 import { playVirtual } from '../clients/busy-fleet/virtual.ts';
@@ -14,22 +15,27 @@ const seed = 1;
 const random = seededRandom(seed);
 const sets = new Map([
   [`${scenes.size} scenes`, [...scenes.values()]],
-  ['100 drawn', Array.from({ length: 100 }, () => drawScene(random))],
+  ['400 drawn', Array.from({ length: 400 }, () => drawScene(random))],
 ]);
 const ruleNames = Object.keys(rules);
+const challengers = ruleNames.filter((name) => name !== 'round-robin');
 const sidesOf = (library: string): string[] => strategies.map((one) => `${library}, ${one}`);
 
 export const busy: Scenario = {
   name: 'busy',
   title: 'Clients: a busy fleet',
   about:
-    'Time is virtual. In the scenes, requests have uneven costs at 75 % load, half of the machines are older, six of ten slow down, one is slow while a tenant gets 429, or one cuts every body. A rule has "lost" a scene if its p99 is 1.5 times that of another, or it has one point more errors. `busy-sockets` confirms scenes with real clients.',
+    'Time is virtual. In the scenes, requests have uneven costs at 75 % load, half of the machines are older, one instance cuts every body, most calls take 2 s, or streams queue before they begin, also beside a flaky instance. The drawn fleets have 2 to 20 servers with 1 to 16 workers, 1 to 20 clients, mixed routes, long polls or streams, and mostly a fault. A rule is clearly worse than another if its errors and wrong answers are a tenth and one point higher, its p99 a half, or its mean a quarter. It has "lost" if it is clearly worse than any other rule. `busy-sockets` confirms scenes with real clients.',
   published: {
-    cases: /^(tail-75|generations|most-slow-down|tenant-429|cut-streams|\d.*)$/,
+    cases: /^(tail-75|generations|cut-streams|dear-calls|queued-streams|flaky-streams|\d.*)$/,
     repeats: 1,
   },
   kinds: ['ours'],
-  figures: figuresOf({ p99: 'ms', errors: '%', lost: 'scenes' }, ruleNames),
+  figures: {
+    ...figuresOf({ p99: 'ms', errors: '%', lost: 'scenes' }, ruleNames),
+    ...figuresOf({ 'worse than round-robin': 'scenes' }, challengers),
+    'better than round-robin, default': { unit: 'scenes', better: 'higher' },
+  },
   cases: [...scenes.keys(), ...sets.keys()].map(caseOf),
   quickCases: [caseOf('quiet')],
   async run({ case: { label } }) {
@@ -37,9 +43,18 @@ export const busy: Scenario = {
       Object.values(rules).map((rule) => playVirtual(scene, rule, seed));
     const rows = sets.get(label)?.map(play);
     if (rows === undefined) return samplesOf(ruleNames, play(scenes.get(label) as Scene));
-    const lost = (at: number): number =>
-      rows.filter((row) => row.some((other) => isClearlyWorse(row[at] as Outcome, other))).length;
-    return Object.fromEntries(ruleNames.map((name, at) => [`lost, ${name}`, lost(at)]));
+    const worse = (name: string, others: readonly string[]): number =>
+      rows.filter((row) => {
+        const of = (rule: string): Outcome => row[ruleNames.indexOf(rule)] as Outcome;
+        return others.some((other) => isClearlyWorse(of(name), of(other)));
+      }).length;
+    return Object.fromEntries([
+      ...ruleNames.map((name) => [`lost, ${name}`, worse(name, ruleNames)] as const),
+      ...challengers.map(
+        (name) => [`worse than round-robin, ${name}`, worse(name, ['round-robin'])] as const,
+      ),
+      ['better than round-robin, default', worse('round-robin', ['default'])],
+    ]);
   },
 };
 

@@ -12,6 +12,8 @@ export interface Clock {
 export interface Arrival {
   readonly at: number;
   readonly cost: number;
+  readonly pollMs: number;
+  readonly bodyMs: number;
   readonly luck: number;
   readonly client: number;
 }
@@ -24,8 +26,10 @@ export interface Response {
 export type Serve = (instance: number, arrival: Arrival, response: Response) => void;
 
 export interface Outcome {
-  /** Of the successful requests, until the end of the body. */
+  /** Of the successful requests, until the end of the body, without the length of a long poll or a stream. */
   readonly p99: number;
+  readonly mean: number;
+  /** In per cent. A wrong answer counts as an error. */
   readonly errors: number;
 }
 
@@ -39,7 +43,9 @@ export function arrivalsOf(scene: Scene, seed: number): readonly Arrival[] {
   ) {
     arrivals.push({
       at,
-      cost: scene.cost(random),
+      cost: scene.cost(random, at),
+      pollMs: scene.poll?.(random) ?? 0,
+      bodyMs: scene.body?.(random) ?? 0,
       luck: random(),
       client: randomInteger(random, scene.clients),
     });
@@ -50,21 +56,22 @@ export function arrivalsOf(scene: Scene, seed: number): readonly Arrival[] {
 /** The servers also finish the requests whose callers have gone. */
 export function serversOf(scene: Scene, { now, after }: Clock): Serve {
   const lanes: { busy: number; readonly queue: (() => void)[] }[] = [];
-  return (instance, { cost, luck }, response) => {
+  const later = (ms: number, run: () => void): void => (ms > 0 ? after(ms, run) : run());
+  return (instance, { cost, pollMs, bodyMs, luck }, response) => {
+    if (scene.hangs?.(instance, now())) return;
     const lane = (lanes[instance] ??= { busy: 0, queue: [] });
     const refusal =
       scene.refuses?.(instance, now(), luck) || (lane.queue.length >= scene.queueMax && 503);
     const answer = (): void => {
       if (refusal || !scene.streams) response.head(refusal || 200);
-      response.end(scene.breaks?.(instance) !== true);
+      later(refusal ? 0 : bodyMs, () => response.end(scene.breaks?.(instance) !== true));
     };
     const work = (): void => {
       lane.busy += 1;
       after(cost * (scene.factor?.(instance, now()) ?? 1), () => {
         lane.busy -= 1;
         lane.queue.shift()?.();
-        if (scene.delay) after(scene.delay(instance, now()), answer);
-        else answer();
+        later(pollMs + (scene.delay?.(instance, now()) ?? 0), answer);
       });
     };
     if (refusal) return after(1, answer);
@@ -77,11 +84,17 @@ export function serversOf(scene: Scene, { now, after }: Clock): Serve {
 /** The time of a request that has failed is `undefined`. */
 export function outcomeOf(times: readonly (number | undefined)[]): Outcome {
   const good = times.filter((ms) => ms !== undefined);
-  return { p99: percentile(good, 0.99), errors: 100 * (1 - good.length / times.length) };
+  return {
+    p99: percentile(good, 0.99),
+    mean: good.reduce((sum, ms) => sum + ms, 0) / good.length,
+    errors: 100 * (1 - good.length / times.length),
+  };
 }
 
+/** Times cover only successful requests, so they do not count against a rule that has clearly fewer errors. */
 export function isClearlyWorse(one: Outcome, other: Outcome): boolean {
-  return (
-    one.errors > other.errors + 1 || (one.p99 > 1.5 * other.p99 && one.errors > other.errors - 1)
-  );
+  const isLonger = (time: 'p99' | 'mean', factor: number): boolean =>
+    one[time] > Math.max(factor * other[time], other[time] + 5);
+  const isSlower = isLonger('p99', 1.5) || isLonger('mean', 1.25);
+  return one.errors > 1.1 * other.errors + 1 || (isSlower && one.errors > other.errors - 1);
 }

@@ -1,6 +1,5 @@
 /** Fleets that are busy, unequal, or bad in less obvious ways. */
 
-import { randomInteger } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 
 export interface Scene {
@@ -13,7 +12,11 @@ export interface Scene {
   readonly seconds: number;
   readonly clients: number;
   readonly timeoutMs: number;
-  readonly cost: (random: Random) => number;
+  /** How long a request occupies a worker. */
+  readonly cost: (random: Random, now: number) => number;
+  /** How long a long poll waits before its headers, and a stream runs after them. Neither needs a worker. */
+  readonly poll?: (random: Random) => number;
+  readonly body?: (random: Random) => number;
   readonly weights?: readonly number[];
   /** How many times as long as its cost a request takes. */
   readonly factor?: (instance: number, now: number) => number;
@@ -21,6 +24,7 @@ export interface Scene {
   readonly delay?: (instance: number, now: number) => number;
   /** The status of an answer that comes at once. `luck` is the request's own number from 0 to 1. */
   readonly refuses?: (instance: number, now: number, luck: number) => number | false;
+  readonly hangs?: (instance: number, now: number) => boolean;
   /** Whether the headers come at once, and whether the body is cut. */
   readonly streams?: boolean;
   readonly breaks?: (instance: number) => boolean;
@@ -31,17 +35,17 @@ export interface Scene {
   readonly life: number;
 }
 
-const even = (mean: number) => (random: Random) => mean * (0.5 + random());
+export const even = (mean: number) => (random: Random) => mean * (0.5 + random());
 const normal = (random: Random): number =>
   Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
-const logNormal = (mean: number, sigma: number) => (random: Random) =>
+export const logNormal = (mean: number, sigma: number) => (random: Random) =>
   mean * Math.exp(sigma * normal(random) - sigma ** 2 / 2);
 const slower =
   (...factors: number[]) =>
   (instance: number) =>
     factors[instance] ?? 1;
 
-const defaults: Scene = {
+export const defaults: Scene = {
   count: 5,
   workers: 12,
   queueMax: Infinity,
@@ -151,6 +155,34 @@ const named: Readonly<Record<string, Partial<Scene>>> = {
     from: 20_000,
     refuses: (instance, now) => instance === 0 && now < 10_000 && 503,
   },
+  'dear-calls': {
+    count: 4,
+    workers: 8,
+    rate: 16,
+    seconds: 600,
+    timeoutMs: 5_000,
+    cost: (random) => even(random() < 0.8 ? 2_000 : 5)(random),
+  },
+  'queued-streams': {
+    count: 6,
+    workers: 4,
+    rate: 41,
+    seconds: 240,
+    timeoutMs: 5_000,
+    cost: (random) => 500 * (0.1 + 2.7 * random() ** 2),
+    body: even(10_000),
+  },
+  'flaky-streams': {
+    count: 8,
+    workers: 4,
+    rate: 100,
+    seconds: 100,
+    timeoutMs: 3_700,
+    cost: logNormal(270, 0.5),
+    body: even(4_000),
+    refuses: (instance, now, luck) =>
+      instance === 0 && now > 20_000 && now < 50_000 && luck < 0.3 && 500,
+  },
   'full-shedding': { workers: 1, rate: 275, queueMax: 4, clients: 4 },
   'full-slow': { count: 3, workers: 1, rate: 110, clients: 4, timeoutMs: 1_000, factor: slower(3) },
   'full-failing': {
@@ -166,22 +198,3 @@ const named: Readonly<Record<string, Partial<Scene>>> = {
 export const scenes: ReadonlyMap<string, Scene> = new Map(
   Object.entries(named).map(([name, scene]) => [name, { ...defaults, ...scene }]),
 );
-
-/** A fleet of two machine generations. Taking turns keeps its old machines 50 to 90 % busy. */
-export function drawScene(random: Random): Scene {
-  const oneOf = (...values: number[]): number =>
-    values[randomInteger(random, values.length)] as number;
-  const [count, factor, workers] = [oneOf(2, 3, 4, 5, 6, 8, 12), oneOf(1.5, 2, 3), oneOf(1, 1, 4)];
-  const old = 1 + randomInteger(random, count - 1);
-  const rate = (oneOf(50, 60, 70, 80, 90) * count * workers) / (2 * factor);
-  return {
-    ...defaults,
-    count,
-    workers,
-    rate,
-    seconds: 6_000 / rate,
-    clients: oneOf(1, 3, 10),
-    cost: logNormal(20, oneOf(0.25, 0.5, 1)),
-    factor: (instance) => (instance < old ? factor : 1),
-  };
-}

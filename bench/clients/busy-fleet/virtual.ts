@@ -31,9 +31,13 @@ export function playVirtual(scene: Scene, rule: Rule, seed: number): Outcome {
       isOver = true;
       if (status < 400) measurement?.end(result);
       const isGood = status === 200 && result === 'success';
-      if (arrival.at >= scene.from) times.push(isGood ? now - arrival.at : undefined);
+      const ms = now - arrival.at - arrival.pollMs - arrival.bodyMs;
+      if (arrival.at >= scene.from) times.push(isGood ? ms : undefined);
     };
-    clock.after(scene.timeoutMs, () => end('unanswered'));
+    clock.after(scene.timeoutMs, () => {
+      // The timeout does not cover a stream that has begun.
+      if (status === 0 || arrival.bodyMs === 0) end('unanswered');
+    });
     serve(port, arrival, {
       head: (code) => {
         if (!isOver) reportStatus(measurement, (status = code));
