@@ -59,7 +59,7 @@ const returns = fc.record({
 it('a node opens a connection unless the member is long gone and replaced, and then pings it first', () => {
   const property = fc.property(returns, ({ isLongGone, replacement, holder }) => {
     const reconnectIntervalMs = isLongGone ? longGoneMs / 3 : 1_000;
-    const timing = { reconnectIntervalMs, probeIntervalMs: 1e7, reapIntervalMs: 1e7 };
+    const timing = { reconnectIntervalMs, probeIntervalMs: 100_000, reapIntervalMs: 1e7 };
     const scene = new Scene({ ...quiet, ...timing }).meet('x');
     fail(scene, ['x']);
     if (replacement === 'a new member') scene.meet('b');

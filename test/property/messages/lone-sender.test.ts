@@ -126,7 +126,7 @@ it('among nodes that started together, early events keep their times if every me
 });
 
 const discoveries = fc.record({
-  emitted: fc.constantFrom('alone', 'in the first join', 'alone', 'later'),
+  emitted: fc.constantFrom('alone', 'in the first join', 'alone', 'later', 'after gossip'),
   afterMs: fc.constantFrom(20_000, 20_000, 300_000, 300_001),
   /** Events that the few new nodes have sent among themselves. */
   busy: fc.constantFrom(0, 0, eventSlots - 3, eventSlots - 2),
@@ -139,8 +139,9 @@ it('early events are sent once more only if the node finds an older cluster with
   const property = fc.property(discoveries, ({ emitted, afterMs, busy, jump, growsMs }) => {
     const scene = new Scene({ eventSlots, probeIntervalMs: 1e7 });
     if (emitted === 'alone') emit(scene, crowd(2), false);
-    meet(scene, 'b', 'is joined', { eventTime: 1 });
-    if (emitted !== 'alone') emit(scene, crowd(2), emitted !== 'later');
+    if (emitted === 'after gossip') scene.meet('b');
+    else meet(scene, 'b', 'is joined', { eventTime: 1 });
+    if (emitted !== 'alone') emit(scene, crowd(2), emitted === 'in the first join');
     for (let time = 3; time < 3 + busy; time += 1) scene.hear(eventAt(time));
     scene.advance(afterMs + Math.min(0, growsMs));
     scene.clear();
@@ -154,7 +155,8 @@ it('early events are sent once more only if the node finds an older cluster with
     emit(scene, ['next'], true);
     scene.advance(3_000);
     const isFound = jump > eventSlots && Math.abs(growsMs) <= 10_000;
-    const isKept = emitted !== 'later' && afterMs <= 300_000 && 3 + busy <= eventSlots;
+    const isEarly = emitted === 'alone' || emitted === 'in the first join';
+    const isKept = isEarly && afterMs <= 300_000 && 3 + busy <= eventSlots;
     expect(gossiped(scene)).toEqual(isFound && isKept ? numbered(crowd(2), clock) : []);
     expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(['deploy', 'next']);
     if (!isFound || !isKept) return;
@@ -178,8 +180,10 @@ it('a lone node keeps its latest events, as many as the gossip queue holds', () 
       const scene = new Scene({ broadcastQueueMax: 4 });
       emit(scene, crowd(count), false);
       meet(scene, 'b', 'is joined', { eventTime });
-      scene.advance(3_000);
+      scene.advance(15_000);
       expect(gossiped(scene)).toEqual(numbered(crowd(count), eventTime).slice(-4));
+      // The node itself has delivered the dropped events, so it misses only those of the cluster.
+      expect(scene.outputs('events-missed')).toHaveLength(Number(eventTime > 1));
       expect(lastReply(scene)?.events?.filter((slot) => slot !== null)).toHaveLength(
         Math.min(count, 4),
       );

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { addressOf, alive, dead } from '../membership/messages.ts';
+import { addressOf, alive, crowd, dead } from '../membership/messages.ts';
 import { Scene } from '../membership/scene.ts';
 
 const action = fc.record({
@@ -43,6 +43,8 @@ export function isPresent(member: Member | undefined): member is Present {
 
 export function changesOf(story: readonly Action[]): Change[] {
   const scene = new Scene({ actsAtOnce: true, deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
+  // In a smaller cluster, a suspicion takes no confirmations.
+  scene.meet(...crowd(3));
   return story.map(({ name, does, role, port }, index) => {
     const listed = (): Member | undefined => scene.status(name) && scene.member(name);
     scene.advance(2);
@@ -53,7 +55,7 @@ export function changesOf(story: readonly Action[]): Change[] {
       const address = isPresent(before) ? before : { ...addressOf(name), port };
       scene.hear(alive(name, { incarnation, role, address }));
     } else if (does === 'is suspected')
-      scene.hear({ kind: 'suspect', node: name, incarnation, from: 'w' });
+      scene.hear({ kind: 'suspect', node: name, incarnation, from: `m${index}` });
     else if (does === 'dies') scene.hear(dead(name, incarnation, 'w'));
     else if (before !== undefined) {
       const prune = does === 'is pruned' && before.status === 'left';
