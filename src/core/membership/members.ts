@@ -26,7 +26,6 @@ export function nodeJoined(ctx: SerfScope, name: string): void {
     intent: intent?.kind,
     intentTime: intent?.time ?? 0,
   } as const;
-  ctx.pendingPrunes.delete(name);
   ctx.keepGoneMs.delete(name);
   step(ctx, name, event, { cause: consequence });
 }
