@@ -47,7 +47,15 @@ function serve(node: FolkmootNode): Server {
 async function write(cluster: TestCluster<Server>, name: string, key: string): Promise<void> {
   for (const { cache } of cluster.apps.values()) cache.add(key);
   cluster.apps.get(name)?.own.add(key);
-  await Promise.all([cluster.node(name).emit('invalidate', key), cluster.run(20)]);
+  let isSent = false;
+  const sending = cluster
+    .node(name)
+    .emit('invalidate', key)
+    .finally(() => (isSent = true));
+  await cluster.run(20);
+  // An event during the first join waits, for at most 1.5 s.
+  await cluster.until(() => isSent, { withinMs: 1_500 });
+  await sending;
 }
 
 async function play(cluster: TestCluster<Server>, step: Step, number: number): Promise<void> {
