@@ -5,7 +5,9 @@ import type { NodeOptions } from '../../src/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
 /** Starts `new` beside `up`, which runs, and `off`, which answers nothing. Returns its warnings of two minutes. */
-async function warningsOf(options: Pick<NodeOptions, 'seeds' | 'minMembers'>): Promise<string[]> {
+async function warningsOf(
+  options: Pick<NodeOptions, 'seeds' | 'minMembers' | 'label'>,
+): Promise<string[]> {
   const warnings: string[] = [];
   const ignore = (): void => undefined;
   const warn = (fields: object, text: string) =>
@@ -38,6 +40,13 @@ describe('one warning names', () => {
     expect(warnings).toEqual([expect.stringMatching(pattern)]);
     expect(warnings[0]).not.toContain('hush');
   });
+});
+
+it('a seed that refuses the node is named by its own warning only', async () => {
+  const warnings = await warningsOf({ seeds: ['up'], label: 'bank' });
+  expect(warnings.filter((text) => text.includes('could'))).toEqual([
+    expect.stringMatching(/^a seed could not be joined/),
+  ]);
 });
 
 it.each([[[]], [['new']], [['up']], [['off', 'up:1', 'up']]])(
