@@ -123,6 +123,9 @@ async function pathsOf(call: Call, group: readonly string[] = []): Promise<(read
   return paths;
 }
 
+/** The releases mostly have the same options, so the current build judges each value only once. */
+const currentRefusals = new Map<string, string | undefined>();
+
 for (const id of releases) {
   const { root, commit, isReady } = releaseOf(id);
 
@@ -139,7 +142,10 @@ for (const id of releases) {
             const options = nest(path, value);
             if ((await refusalOf(old, options)) !== undefined) continue;
             compared += 1;
-            const refusal = await refusalOf(now.calls.get(name) as Call, options);
+            const key = `${name} ${path.join('.')} ${values.indexOf(value)}`;
+            if (!currentRefusals.has(key))
+              currentRefusals.set(key, await refusalOf(now.calls.get(name) as Call, options));
+            const refusal = currentRefusals.get(key);
             if (refusal !== undefined) refused.push(`${name} ${path.join('.')}: ${refusal}`);
           }
         }

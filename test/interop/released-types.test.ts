@@ -19,9 +19,10 @@ describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
     it('can still be built and read', async () => {
       const program = await programFor(root);
       expect(await breaksOf(program, root)).toEqual([]);
-      // What a later release has changed cannot be undone without breaking that release.
-      const released = root === latest.root ? [] : await breaksOf(program, latest.root);
       const breaks = await breaksOf(program, present);
+      if (breaks.length === 0) return;
+      // What a later release has changed cannot be undone without breaking that release.
+      const released = await breaksOf(program, latest.root);
       expect(breaks.filter((one) => !released.includes(one))).toEqual([]);
     });
 
