@@ -27,8 +27,9 @@ const ifAll = (...names) => (isAll ? names : []);
 /** The runs of Vitest, each with its projects. These share the workers, so that no core waits for a project's end. */
 const runs = {
   cpu: ['unit', 'property', 'sim', ...ifAll('integration-cpu', 'interop-cpu')],
-  io: ['unit-io', 'property-io', 'integration'],
-  interop: ['interop'],
+  io: ['property-io', 'integration'],
+  // With `unit-io` here, this run takes about as long as the one beside it.
+  interop: ['interop', 'unit-io'],
   heavy: ifAll('interop-heavy'),
   'released-sim': ifAll('released-sim'),
   released: ifAll('released'),

@@ -1,4 +1,5 @@
 /** The Consul backend on Folkmoot's own port for Consul's clients: it keeps all that it keeps on Consul. */
+// @module-tag long
 
 import { sharedConsulTests } from '../support/consul-contract.ts';
 import { ConsulPortAgent } from '../support/consul-port-agent.ts';
