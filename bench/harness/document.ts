@@ -54,12 +54,19 @@ function settingOf({ environment }: Documented): string {
 
 function sectionOf(documented: Documented, setting: string): string {
   const { scenario, result, environment } = documented;
-  const otherwise = settingOf(documented) === setting ? '' : `, with ${environment}`;
+  const otherwise = differenceOf(environment, setting);
   return [
     `${headOf(scenario)}${scenario.about} (\`${scenario.name}\`, ${result.repeats} run${result.repeats === 1 ? '' : 's'}${otherwise})`,
     pageTableOf(scenario, result),
     ...result.failures.map((text) => `This run broke off, and is not counted: \`${text}\`.`),
   ].join('\n\n');
+}
+
+/** Repeats the machine only if it differs from that of the page, and not for another version of Folkmoot alone. */
+function differenceOf(environment: string, setting: string): string {
+  if (setting.includes(environment)) return '';
+  const [version, ...machine] = environment.split(', ');
+  return `, with ${setting.endsWith(`, ${machine.join(', ')}.`) ? version : environment}`;
 }
 
 function headOf({ title }: Scenario): string {

@@ -18,7 +18,7 @@ import { median, percentile } from '../../../bench/harness/statistics.ts';
 import { tableOf } from '../../../bench/harness/table.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
-const environment = 'Node.js 20, 2 cores';
+const environment = 'Folkmoot 1, 2 cores';
 
 /** Takes 200 ms with Go agents and 100 ms with ours; the second run of a mixed cluster breaks off. */
 function scenarioLike(order: Kind[]): Scenario {
@@ -97,16 +97,18 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
     await writeDocument(folder, {
       scenario: second,
       result: { ...result, rows: cases },
-      environment: 'Node.js 20, 4 cores',
+      environment: 'Folkmoot 1, 4 cores',
     });
     const both = await readFile(path, 'utf8');
     expect(both).toContain('| one | RPC ready, ms | 8 | 16 (15–19) | **2** |');
     expect(both).toContain('| figure | N = 1 | N = 10 |');
     expect(both).toContain('| resident memory, MB | 8 | 9 |');
     expect(both.split(environment)).toHaveLength(2);
-    expect(both).toContain('(`idle`, 3 runs, with Node.js 20, 4 cores)');
+    expect(both).toContain('(`idle`, 3 runs, with Folkmoot 1, 4 cores)');
     await writeDocument(folder, { scenario: first, result, environment });
     expect(await readFile(path, 'utf8')).toBe(both);
+    await writeDocument(folder, { scenario: first, result, environment: 'Folkmoot 2, 2 cores' });
+    expect(await readFile(path, 'utf8')).toContain('(`start`, 3 runs, with Folkmoot 2)');
   } finally {
     await rm(folder, { recursive: true });
   }
