@@ -49,7 +49,7 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   readonly eventLoopCheck?: CheckOptions | false;
   /**
    * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default,
-   * this period ends after 250 ms without a request, or after 1,000 ms in total.
+   * it waits three round trips to distant members, and then until no request has come for 250 ms; each at most 1 s.
    */
   readonly drainGraceMs?: number;
   /**
