@@ -59,6 +59,19 @@ describe.concurrent('the guide', () => {
     await expectLine(client, 'request failed: ERR_NO_INSTANCE', client.lines.length);
   });
 
+  it.each(['SERVICES', 'REPLICATED-LOG', 'MOVING'])(
+    '%s joins the encrypted cluster of GETTING-STARTED',
+    async (guide) => {
+      const [[member = ''], [server = '']] = [blocksOf('GETTING-STARTED'), blocksOf(guide)];
+      const seed = await freeAddress();
+      const shared = { FOLKMOOT_ENCRYPT_KEY: key, PORT: `${await freePort('0.0.0.0')}` };
+      await using first = paste(member, { ...shared, NAME: 'web-1', BIND: seed });
+      await expectLine(first, 'ready, members: web-1');
+      await using _ = paste(server, { ...shared, NAME: 'next', BIND: await freeAddress() }, seed);
+      await expectLine(first, 'next is alive');
+    },
+  );
+
   it('SERVICES takes an embedded service out with its commands, and puts it back', async () => {
     const [prices = '', shop = '', ...others] = blocksOf('SERVICES');
     const port = others.find((block) => block.includes('serveRpc'));
