@@ -142,7 +142,7 @@ function look({ files, size, unpackedSize }) {
     'that it lacks',
     needed.filter((path) => !paths.includes(path)),
   );
-  refuse('that its README links to, but that it lacks', deadLinks(paths));
+  refuse('that its pages link to, but that it lacks', deadLinks(paths));
   refuse(
     'that refer to a source map',
     paths.filter((path) => path.startsWith('dist/') && refersToMap(path)),
@@ -166,10 +166,17 @@ async function weighPage() {
 }
 
 function deadLinks(paths) {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  return [...readme.matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
-    .map(([, target]) => posix.join(target, '.'))
+  return paths
+    .filter((path) => path.endsWith('.md'))
+    .flatMap(linksOf)
     .filter((target) => !paths.some((path) => path === target || path.startsWith(`${target}/`)));
+}
+
+function linksOf(page) {
+  const prose = readFileSync(join(root, page), 'utf8').replaceAll(/^```.*?^```/gms, '');
+  return [...prose.matchAll(/\]\((?!\w+:|#)([^)#]+)/g)].map(([, target]) =>
+    posix.join(posix.dirname(page), target, '.'),
+  );
 }
 
 function refersToMap(path) {
