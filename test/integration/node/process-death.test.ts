@@ -57,7 +57,7 @@ describe('a process that lives', () => {
     },
   );
 
-  it('says farewell when it leaves', async () => {
+  it('is neither suspected nor failed if its process ends after it has left', async () => {
     await using crew = new Crew();
     const nodes = await startCluster(crew, 3);
     const [leaver, ...others] = nodes as [OurNode, ...OurNode[]];
