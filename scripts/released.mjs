@@ -7,7 +7,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { capture, readIfThere, root } from './run.mjs';
 
-/** The commits of 0.1.0 to 0.7.0, with which the current version must stay compatible. */
+/** The commits of 0.1.0 to 0.8.0, with which the current version must stay compatible. */
 const commits = {
   released: '4aefce7',
   'released-917c1fb': '917c1fb',
@@ -16,6 +16,7 @@ const commits = {
   'released-8377dd1a': '8377dd1a',
   'released-a5246d59': 'a5246d59',
   'released-ce9a938e': 'ce9a938e',
+  'released-ef365539': 'ef365539',
 };
 
 /** What a build and the tests need of a release, beside the files in its root. */

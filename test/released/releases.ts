@@ -79,6 +79,14 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.7.0',
     commit: 'ce9a938e',
+    rewritten: {
+      'test/integration/node/ended.test.ts': ['raises an alert, and hides no outage'],
+      'test/integration/package/guides.test.ts': [
+        'GETTING-STARTED forms a cluster',
+        'SERVICES calls both instances',
+        'REPLICATED-LOG copies a record',
+      ],
+    },
     leftOut: {
       conflictsWithRelease: [
         // A lone node's event kept its past time, so members that skip such times lost it. 0.6.0 gave it a new time.
@@ -90,4 +98,5 @@ export const releases: readonly TestedRelease[] = [
       ],
     },
   },
+  { version: '0.8.0', commit: 'ef365539', leftOut: {} },
 ];

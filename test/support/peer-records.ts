@@ -25,7 +25,7 @@ export type Server =
   | 'coredns'
   | 'docker-compose';
 
-/** The builds of 0.1.0 to 0.7.0. */
+/** The builds of 0.1.0 to 0.8.0. */
 export const releases = [
   'released',
   'released-917c1fb',
@@ -34,6 +34,7 @@ export const releases = [
   'released-8377dd1a',
   'released-a5246d59',
   'released-ce9a938e',
+  'released-ef365539',
 ] as const;
 
 export type Release = (typeof releases)[number];
