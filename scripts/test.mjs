@@ -28,7 +28,7 @@ const ifAll = (...names) => (isAll ? names : []);
 const runs = {
   cpu: ['unit', 'property', 'sim', ...ifAll('integration-cpu', 'interop-cpu')],
   io: ['property-io', 'integration'],
-  // With `unit-io` here, this run takes about as long as the one beside it.
+  // `unit-io` belongs to this run, so that `io` and `interop` end at about the same time.
   interop: ['interop', 'unit-io'],
   heavy: ifAll('interop-heavy'),
   'released-sim': ifAll('released-sim'),

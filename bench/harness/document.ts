@@ -62,7 +62,7 @@ function sectionOf(documented: Documented, setting: string): string {
   ].join('\n\n');
 }
 
-/** Repeats the machine only if it differs from that of the page, and not for another version of Folkmoot alone. */
+/** Says how a run differs from the page's setting. If only Folkmoot's version differs, it names only that. */
 function differenceOf(environment: string, setting: string): string {
   if (setting.includes(environment)) return '';
   const [version, ...machine] = environment.split(', ');

@@ -136,6 +136,7 @@ function asType(signature: Signature): Signature {
   const text = signature.code
     .replace(/^class (.*?) (?:implements|extends) /, 'class $1 extends ')
     .replace(/^class/, 'interface')
+    // The constructor's comment goes too, or it would stand above the next member.
     .replace(/^(?: {2}\/\*\*(?:(?!\*\/).)*\*\/\n)? {2}constructor\(.*?\);\n/ms, '')
     .replaceAll(/^( {2})(?:override |async )+/gm, '$1');
   return { ...signature, kind: 'interface', code: text };

@@ -49,7 +49,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   readonly eventLoopCheck?: CheckOptions | false;
   /**
    * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default,
-   * it waits three round trips to distant members, and then until no request has come for 250 ms; each at most 1 s.
+   * the server waits for three round trips to distant members, and then until no request has come for 250 ms. Each of
+   * these waits lasts at most 1 s.
    */
   readonly drainGraceMs?: number;
   /**
