@@ -59,7 +59,7 @@ const namings = fc.constantFrom('suspect', 'dead', 'join-intent', 'leave-intent'
 
 it('a node drops an accusation or an intent with a name that is too long', () => {
   const property = fc.property(namings, fc.boolean(), (kind, isTooLong) => {
-    const scene = new Scene({ actsAtOnce: true }).meet('b', 'x');
+    const scene = new Scene().meet('b', 'x');
     const name = isTooLong ? `${longest}x` : longest;
     if (kind === 'suspect' || kind === 'dead')
       scene.hear({ kind, node: 'x', incarnation: 1, from: name });

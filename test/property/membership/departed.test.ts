@@ -24,16 +24,17 @@ it('a member that is gone is removed at the first check after its timeout, and c
     fc.array(departure, { minLength: 1, maxLength: 3 }),
     timeouts,
     (lives, ages) => {
-      const scene = new Scene({ ...ages, reapIntervalMs: 1_000, actsAtOnce: true }).meet('b', 'x');
+      const scene = new Scene({ ...ages, reapIntervalMs: 1_000 }).meet('b', 'x');
       for (const [index, { standing, keepMs, returnsEarly, afterMs }] of lives.entries()) {
         const incarnation = index + 1;
+        scene.host('x', 'answers');
         scene.hear(alive('x', { incarnation }));
         expect(scene.member('x')).toMatchObject({ status: 'alive', goneSince: undefined });
         scene.advance(afterMs);
         scene.clear();
         if (standing === 'left')
           scene.hear({ kind: 'leave-intent', node: 'x', time: incarnation, prune: false });
-        scene.hear(dead('x', incarnation, 'w'));
+        scene.kill('x', incarnation);
         const goneSince = scene.now;
         expect(scene.member('x')).toMatchObject({ goneSince, nodeStateSince: goneSince });
         expect(scene.engine.stats()).toMatchObject({

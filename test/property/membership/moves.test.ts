@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { contestsMax } from '../../../src/core/membership/name-contests.ts';
 import { cases } from '../../support/cases.ts';
-import { addressOf, alive, crowd, dead, entryOf, stateOf, tagsOf } from './messages.ts';
+import { addressOf, alive, crowd, entryOf, stateOf, tagsOf } from './messages.ts';
 import type { Claim } from './messages.ts';
 import { Scene } from './scene.ts';
 
@@ -106,12 +106,13 @@ const shortcuts = fc.record({
 
 it('a name moves without a check if its process has left, has just died, or failed long ago', () => {
   const property = fc.property(shortcuts, ({ news, deadNodeReclaimMs, afterMs }) => {
-    const scene = new Scene({ ...unprobed, deadNodeReclaimMs, actsAtOnce: true }).meet('x');
+    const scene = new Scene({ ...unprobed, deadNodeReclaimMs }).meet('x');
     if (news === 'left' || news === 'failed') scene.make('x', news);
     scene.advance(afterMs);
     claim(scene, 'x', { incarnation: 3 });
     if (news === 'refutes next') scene.hear(alive('x', { incarnation: 2 }));
-    if (news.endsWith('next')) scene.hear(dead('x', news === 'dies next' ? 1 : 2, 'w'));
+    if (news.endsWith('next')) scene.kill('x', news === 'dies next' ? 1 : 2);
+    scene.clear();
     const isReclaimed = news === 'failed' && deadNodeReclaimMs > 0 && afterMs > deadNodeReclaimMs;
     expect(hasMoved(scene, 'x')).toBe(news === 'left' || news === 'dies next' || isReclaimed);
     scene.advance(1_000);
@@ -138,20 +139,20 @@ it('a claim waits for a minute, and the old address is checked again after that'
 
 const massMoves = fc.record({
   moves: fc.constantFrom(15, 16, 16, 17),
-  pauseMs: fc.constantFrom(0, 0, 60_000, 60_001),
+  pauseMs: fc.constantFrom(0, 0, 59_000, 60_001),
   pausesBefore: fc.constantFrom('m9', 'x', 'x'),
   last: fc.constantFrom('failed', 'failed', 'failed', 'alive', 'outdated', 'after an answer'),
 });
 
 it('after sixteen moves in a row, a failed member moves without a check', () => {
   const property = fc.property(massMoves, ({ moves, pauseMs, pausesBefore, last }) => {
-    const scene = new Scene({ ...unprobed, actsAtOnce: true }).meet('x', 'y', ...crowd(moves));
+    const scene = new Scene(unprobed).meet('x', 'y', ...crowd(moves));
     if (last !== 'alive') scene.make('x', 'failed');
     scene.advance(1);
     for (const name of crowd(moves)) {
       if (name === pausesBefore) scene.advance(pauseMs);
       claim(scene, name);
-      scene.hear(dead(name, 1, 'w'));
+      scene.kill(name);
     }
     if (last === 'after an answer') {
       claim(scene, 'y', {}, true);

@@ -4,18 +4,18 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { longGoneMs } from '../../../src/model/long-gone.ts';
 import { cases } from '../../support/cases.ts';
-import { addressOf, alive, crowd, dead } from './messages.ts';
+import { addressOf, alive, crowd } from './messages.ts';
 import { Scene } from './scene.ts';
 
 /** Only the reconnects contact a failed member. */
-const quiet = { actsAtOnce: true, gossipToTheDeadMs: 0, reconnectIntervalMs: 1_000 };
+const quiet = { gossipToTheDeadMs: 0, reconnectIntervalMs: 1_000 };
 
 function fail(scene: Scene, names: readonly string[]): void {
   for (const name of names) {
-    scene.host(name, 'refuses');
-    scene.hear(dead(name, 1, 'w'));
+    scene.kill(name);
     scene.advance(1);
   }
+  scene.clear();
 }
 
 function attempts(scene: Scene, name: string): number {
@@ -89,7 +89,8 @@ it('a member that answered only over TCP is looked for over TCP, until it is rem
     fail(scene, ['x']);
     if (isRemoved) {
       scene.command({ kind: 'force-leave', name: 'x', prune: true });
-      scene.hear(alive('x', { incarnation: 2 }), dead('x', 2, 'w'));
+      scene.hear(alive('x', { incarnation: 2 }));
+      scene.kill('x', 2);
       scene.advance(1);
     }
     fail(scene, ['y']);
@@ -119,7 +120,7 @@ it('a node does not look for a failed member at the address of a live one', () =
 
 it('a member that was just declared failed gets gossip only if it answers, once for each ping', () => {
   const property = fc.property(fc.integer({ min: 1, max: 3 }), fc.nat(2), (pings, acks) => {
-    const scene = new Scene({ actsAtOnce: true, probeIntervalMs: 1e7 }).meet('x');
+    const scene = new Scene({ probeIntervalMs: 1e7 }).meet('x');
     fail(scene, ['x']);
     scene.advance(5_000, () => scene.sent('ping').length === pings);
     expect(scene.sent('dead')).toEqual([]);

@@ -93,6 +93,15 @@ export class Scene {
     this.advance(2_000, () => this.member(name)?.status === standing);
   }
 
+  /** Kills a process. The engine hears of the death, and verifies it. */
+  kill(name: string, incarnation = 1): void {
+    const failures = (): number => this.facts('node-failed').length;
+    const before = failures();
+    this.host(name, 'refuses', this.member(name));
+    this.hear(dead(name, incarnation, 'w'));
+    this.advance(2_000, () => failures() > before);
+  }
+
   /** Lets the engine merge a state, so that it is part of a cluster. */
   enter(): this {
     this.merge(stateOf([]));

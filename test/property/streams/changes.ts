@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { addressOf, alive, crowd, dead } from '../membership/messages.ts';
+import { addressOf, alive, crowd } from '../membership/messages.ts';
 import { Scene } from '../membership/scene.ts';
 
 const action = fc.record({
@@ -42,7 +42,7 @@ export function isPresent(member: Member | undefined): member is Present {
 }
 
 export function changesOf(story: readonly Action[]): Change[] {
-  const scene = new Scene({ actsAtOnce: true, deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
+  const scene = new Scene({ deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
   // In a smaller cluster, a suspicion takes no confirmations.
   scene.meet(...crowd(3));
   return story.map(({ name, does, role, port }, index) => {
@@ -56,7 +56,7 @@ export function changesOf(story: readonly Action[]): Change[] {
       scene.hear(alive(name, { incarnation, role, address }));
     } else if (does === 'is suspected')
       scene.hear({ kind: 'suspect', node: name, incarnation, from: `m${index}` });
-    else if (does === 'dies') scene.hear(dead(name, incarnation, 'w'));
+    else if (does === 'dies') scene.kill(name, incarnation);
     else if (before !== undefined) {
       const prune = does === 'is pruned' && before.status === 'left';
       scene.hear({ kind: 'leave-intent', node: name, time: incarnation, prune });
