@@ -16,7 +16,7 @@ import type { ExchangeFailure } from '../input.ts';
 import { startPushPull, startPushPullByName } from '../joining/push-pull.ts';
 
 /** Maximum number of pending pings. Above this limit, the oldest ping is forgotten. */
-const pendingMax = 256;
+export const pendingMax = 256;
 
 /** Maximum number of a node's reconnects in one interval: to the latest failures, and to random earlier ones. */
 const attemptsMax = { latest: 4, earlier: 12 } as const;

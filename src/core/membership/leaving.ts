@@ -18,7 +18,7 @@ type Scope = SerfScope & PingScope;
 const directLeaveMembersMax = 64;
 
 /** How long a leaving node waits for its message to reach every node, directly or in the first gossip round. */
-const directLeaveMs = 40;
+export const directLeaveMs = 40;
 
 /** How many times `stop` resends the leave messages to each node. The repeats compensate for packet loss. */
 const directLeaveRepeats = 2;

@@ -25,7 +25,7 @@ export const contestsMax = 64;
  * Delay before this node checks the old address of a member that has appeared at a new address. A dead message about
  * the old process often arrives during the delay, and makes the check unnecessary.
  */
-const deadMessageDelayMs = 100;
+export const deadMessageDelayMs = 100;
 
 /** Minimum time between two checks of an old address, if the member has answered the first check. */
 const answeredMs = 5_000;
@@ -34,7 +34,7 @@ const answeredMs = 5_000;
  * When a known name appears at a new address, this node waits for the process at the old address to die. After this
  * timeout, the node discards the new address.
  */
-const contestMsMax = 60_000;
+export const contestMsMax = 60_000;
 
 /**
  * Number of consecutive address changes after which this node assumes that all members are changing their addresses.
@@ -43,7 +43,7 @@ const contestMsMax = 60_000;
  * During such a mass move, this node accepts the new address of a failed member without checking the old address. The
  * checks would be too expensive, because every node would dial every old address.
  */
-const massMoveNames = 16;
+export const massMoveNames = 16;
 
 interface Contest {
   latest: ContestedAlive;

@@ -16,7 +16,7 @@ const concurrentMax = 16;
 const timeStart = 12;
 
 /** Maximum number of copies of one event whose senders are remembered. */
-const sendersMax = 32;
+export const sendersMax = 32;
 
 interface KnownEvent {
   readonly encoded: Uint8Array;

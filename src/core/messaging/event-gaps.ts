@@ -11,7 +11,7 @@ import type { StepScope } from '../step-scope.ts';
 import type { EventWindow } from './event-window.ts';
 
 /** How many gossip intervals a gap may last before the first push/pull. Batches and retransmissions reorder events. */
-const graceIntervals = 4;
+export const graceIntervals = 4;
 
 /** Minimum wait, in ms per node. Even if all nodes lose events, a cluster makes at most 100 extra push/pulls a second. */
 const delayMsPerNode = 10;

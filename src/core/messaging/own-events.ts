@@ -14,7 +14,7 @@ import type { UserEventRequest } from './user-events.ts';
  * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, this node
  * delays its own new events. A much longer queue would deliver events so late that members reject them as too old.
  */
-const eventsUnsentMax = 128;
+export const eventsUnsentMax = 128;
 
 /** Maximum number of callers that can wait to send an event. */
 export const eventsWaitingMax = 512;

@@ -2,13 +2,12 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { directLeaveMs } from '../../../src/core/membership/leaving.ts';
 import { cases } from '../../support/cases.ts';
 import { addressOf, crowd, dead } from './messages.ts';
 import { Scene } from './scene.ts';
 import type { Call } from './scene.ts';
 
-/** The time that a message gets to reach all members. */
-const spreadMs = 40;
 const leavePropagateDelayMs = 700;
 
 function leave(scene: Scene, isQuick: boolean, againAfterMs = 0): { call: Call; leftAt: number } {
@@ -49,17 +48,21 @@ it('in a small cluster, each member hears the intent directly, and the departure
     const startedAt = scene.now;
     const { call, leftAt } = leave(scene, isQuick, againAfterMs);
     const acksMs = hasSilent ? (isQuick ? 80 : 200) : roundTripMs;
-    expect(leftAt).toBe(startedAt + acksMs + spreadMs);
+    expect(leftAt).toBe(startedAt + acksMs + directLeaveMs);
     for (const name of crowd(size)) {
       expect(scene.sent('leave-intent', addressOf(name))[0]?.at).toBe(startedAt);
       const times = scene.sent('dead', addressOf(name)).map(({ at }) => at - leftAt);
       expect(times[0]).toBe(0);
       // A process that ends at once cannot gossip, so it repeats its messages.
-      expect(times).toEqual(expect.arrayContaining(isQuick ? [spreadMs, 2 * spreadMs] : []));
+      expect(times).toEqual(
+        expect.arrayContaining(isQuick ? [directLeaveMs, 2 * directLeaveMs] : []),
+      );
     }
     expect(scene.sent('dead', addressOf('x'))).toEqual([]);
     const lastGossipAt = scene.sent('dead').at(-1)?.at ?? 0;
-    expect(call.at).toBe(isQuick ? leftAt + 2 * spreadMs : lastGossipAt + leavePropagateDelayMs);
+    expect(call.at).toBe(
+      isQuick ? leftAt + 2 * directLeaveMs : lastGossipAt + leavePropagateDelayMs,
+    );
     expect(call.result).toMatchObject({ value: { complete: true } });
   });
   fc.assert(property, { numRuns: cases(400) });

@@ -2,7 +2,12 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { contestsMax } from '../../../src/core/membership/name-contests.ts';
+import {
+  contestMsMax,
+  contestsMax,
+  deadMessageDelayMs,
+  massMoveNames,
+} from '../../../src/core/membership/name-contests.ts';
 import { cases } from '../../support/cases.ts';
 import { addressOf, alive, crowd, entryOf, stateOf, tagsOf } from './messages.ts';
 import type { Claim } from './messages.ts';
@@ -41,7 +46,9 @@ it('a process that answers keeps its name, and is asked at most once in five sec
     claim(scene, 'y');
     scene.advance(1_000, () => scene.facts('name-conflicted').some(({ name }) => name === 'x'));
     // By gossip, the news of the old process's death is often close behind.
-    expect(checks(scene, 'x')).toMatchObject([{ at: claimedAt + (isByState ? 0 : 100) }]);
+    expect(checks(scene, 'x')).toMatchObject([
+      { at: claimedAt + (isByState ? 0 : deadMessageDelayMs) },
+    ]);
     scene.advance(againAfterMs);
     claim(scene, 'x');
     scene.advance(1_000);
@@ -84,7 +91,7 @@ it('the newest claim gets the name of a dead process within the shortest suspici
       claim(scene, 'x', said);
       if (incarnation >= newest.incarnation) newest = said;
     }
-    scene.advance(standing === 'failed' ? 600 : 5_700);
+    scene.advance(deadMessageDelayMs + (standing === 'failed' ? 500 : 5_600));
     expect(hasMoved(scene, 'x')).toBe(newest.incarnation > 1);
     expect(scene.facts('name-conflicted')).toEqual([]);
     // If nothing shows that the member has restarted or died, its suspicion takes the usual time.
@@ -121,30 +128,33 @@ it('a name moves without a check if its process has left, has just died, or fail
   fc.assert(property, { numRuns: cases(1_000) });
 });
 
-it('a claim waits for a minute, and the old address is checked again after that', () => {
-  const property = fc.property(fc.constantFrom(1_000, 60_000, 60_001), (afterMs) => {
-    const scene = new Scene(unprobed).meet('x');
-    scene.make('x', 'failed');
-    scene.advance(1);
-    claim(scene, 'x', { incarnation: 1 });
-    scene.advance(afterMs);
-    scene.input({ kind: 'timer' });
-    claim(scene, 'x');
-    expect(hasMoved(scene, 'x')).toBe(afterMs <= 60_000);
-    scene.advance(1_000);
-    expect(hasMoved(scene, 'x')).toBe(true);
-  });
+it('a claim waits for a limited time, and the old address is checked again after that', () => {
+  const property = fc.property(
+    fc.constantFrom(1_000, contestMsMax, contestMsMax + 1),
+    (afterMs) => {
+      const scene = new Scene(unprobed).meet('x');
+      scene.make('x', 'failed');
+      scene.advance(1);
+      claim(scene, 'x', { incarnation: 1 });
+      scene.advance(afterMs);
+      scene.input({ kind: 'timer' });
+      claim(scene, 'x');
+      expect(hasMoved(scene, 'x')).toBe(afterMs <= contestMsMax);
+      scene.advance(1_000);
+      expect(hasMoved(scene, 'x')).toBe(true);
+    },
+  );
   fc.assert(property, { numRuns: cases(150) });
 });
 
 const massMoves = fc.record({
-  moves: fc.constantFrom(15, 16, 16, 17),
-  pauseMs: fc.constantFrom(0, 0, 59_000, 60_001),
+  moves: fc.constantFrom(-1, 0, 0, 1).map((more) => massMoveNames + more),
+  pauseMs: fc.constantFrom(0, 0, contestMsMax - 1_000, contestMsMax + 1),
   pausesBefore: fc.constantFrom('m9', 'x', 'x'),
   last: fc.constantFrom('failed', 'failed', 'failed', 'alive', 'outdated', 'after an answer'),
 });
 
-it('after sixteen moves in a row, a failed member moves without a check', () => {
+it('after many moves in a row, a failed member moves without a check', () => {
   const property = fc.property(massMoves, ({ moves, pauseMs, pausesBefore, last }) => {
     const scene = new Scene(unprobed).meet('x', 'y', ...crowd(moves));
     if (last !== 'alive') scene.make('x', 'failed');
@@ -160,7 +170,9 @@ it('after sixteen moves in a row, a failed member moves without a check', () => 
     }
     if (pausesBefore === 'x') scene.advance(pauseMs);
     claim(scene, 'x', { incarnation: last === 'outdated' ? 1 : 2 });
-    expect(hasMoved(scene, 'x')).toBe(moves >= 16 && pauseMs <= 60_000 && last === 'failed');
+    expect(hasMoved(scene, 'x')).toBe(
+      moves >= massMoveNames && pauseMs <= contestMsMax && last === 'failed',
+    );
   });
   fc.assert(property, { numRuns: cases(1_500) });
 });
@@ -204,7 +216,7 @@ it('only the check for the current claim can make the old process suspect', () =
     scene.advance(afterMs);
     // A newer message from the old address ends the first claim.
     scene.hear(alive('x', { incarnation: 2 }));
-    const startedAt = scene.now + 100;
+    const startedAt = scene.now + deadMessageDelayMs;
     claim(scene, 'x', { incarnation: 1 });
     scene.advance(1_000);
     const cause = { kind: 'probe', report: { startedAt, timeoutMs: 500 } };

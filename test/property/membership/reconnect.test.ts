@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { pendingMax } from '../../../src/core/membership/failed-members.ts';
 import { longGoneMs } from '../../../src/model/long-gone.ts';
 import { cases } from '../../support/cases.ts';
 import { addressOf, alive, crowd } from './messages.ts';
@@ -132,17 +133,17 @@ it('a member that was just declared failed gets gossip only if it answers, once 
   fc.assert(property, { numRuns: cases(300) });
 });
 
-it('a node awaits the acks of its latest 256 pings to failed members, and forgets earlier ones', () => {
+it('a node awaits the acks of its latest pings to failed members, and forgets earlier ones', () => {
   const property = fc.property(fc.nat(), (seed) => {
     const names = crowd(16, 'x');
     const scene = new Scene(quiet, seed).meet(...names);
     fail(scene, names);
     scene.clear();
     scene.advance(20_000);
-    for (const age of [257, 256]) {
+    for (const age of [pendingMax + 1, pendingMax]) {
       const sequence = scene.sent('ping').at(-age)?.sequence ?? 0;
       scene.hear({ kind: 'ack', sequence, payload: null });
-      expect(scene.dialled('push-pull')).toHaveLength(257 - age);
+      expect(scene.dialled('push-pull')).toHaveLength(pendingMax + 1 - age);
     }
   });
   fc.assert(property, { numRuns: cases(20) });

@@ -2,16 +2,18 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { eventsWaitingMax } from '../../../src/core/messaging/own-events.ts';
+import { eventsUnsentMax, eventsWaitingMax } from '../../../src/core/messaging/own-events.ts';
 import { cases } from '../../support/cases.ts';
 import { crowd, dead } from '../membership/messages.ts';
 import { Scene, outcomeOf } from '../membership/scene.ts';
 
-/** The number of unsent events at which the queue is congested. */
-const congestion = 128;
-
 const bursts = fc.record({
-  count: fc.constantFrom(congestion, congestion + 1, 300, congestion + eventsWaitingMax + 1),
+  count: fc.constantFrom(
+    eventsUnsentMax,
+    eventsUnsentMax + 1,
+    300,
+    eventsUnsentMax + eventsWaitingMax + 1,
+  ),
   next: fc.constantFrom('gossips', 'leaves', 'is left alone'),
   firstJoin: fc.constantFrom(0, 0, 200),
 });
@@ -30,7 +32,7 @@ it('events wait in order while the queue is congested, and too many are refused'
       };
       return scene.command({ kind: 'user-event', ...event });
     });
-    const passed = Math.max(congestion, firstJoin);
+    const passed = Math.max(eventsUnsentMax, firstJoin);
     const outcomes = (waiting: string | undefined) =>
       calls.map((_, index) =>
         index < passed ? 'ok' : index < passed + eventsWaitingMax ? waiting : 'ERR_OVERLOAD',

@@ -2,12 +2,14 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { graceIntervals } from '../../../src/core/messaging/event-gaps.ts';
 import { deferredEventsMax } from '../../../src/core/messaging/deferred-events.ts';
 import { cases } from '../../support/cases.ts';
 import { addressOf, alive, crowd, entryOf, eventAt, stateOf } from '../membership/messages.ts';
 import { Scene } from '../membership/scene.ts';
 
 const eventSlots = 16;
+const graceMs = 200 * graceIntervals;
 
 function stateWith(name: string, eventTime: number, times: readonly number[]) {
   const events = times.map((time) => ({ time, events: [{ name: 'deploy', payload: null }] }));
@@ -46,7 +48,7 @@ it('a gap causes up to three push/pulls with growing pauses, and one report if i
         scene.reply = (name) => stateWith(name, 0, pulls().length === foundBy ? missing : []);
         for (const time of range(scene.engine.clocks.eventTime + lost, after))
           scene.hear(eventAt(time));
-        scene.advance(799);
+        scene.advance(graceMs - 1);
         const isBeyond = lost > 0 && after === eventSlots;
         expect(scene.outputs('events-missed')).toHaveLength(Number(isBeyond));
         if (foundBy === 'gossip') scene.hear(...missing.map((time) => eventAt(time)));
@@ -54,7 +56,7 @@ it('a gap causes up to three push/pulls with growing pauses, and one report if i
 
         const isSought = lost > 0 && !isBeyond && foundBy !== 'gossip';
         const attempts = isSought && pushPullIntervalMs > 0 ? Number(foundBy) || 3 : 0;
-        expect(pulls()).toEqual([800, 2_400, 5_600].slice(0, attempts));
+        expect(pulls()).toEqual([graceMs, 3 * graceMs, 7 * graceMs].slice(0, attempts));
         const isLost = isBeyond || (isSought && (attempts === 0 || foundBy === 'nobody'));
         expect(scene.outputs('events-missed')).toHaveLength(Number(isLost));
         expect(delivered(scene)).toHaveLength(after + (isLost ? 0 : lost));
@@ -78,7 +80,7 @@ it('a gap that opens while another is being sought gets its own push/pulls, late
     scene.hear(eventAt(2));
     scene.advance(afterMs);
     scene.hear(eventAt(1), eventAt(4));
-    const pauseMs = Math.max(800, 10 * (others + 1));
+    const pauseMs = Math.max(graceMs, 10 * (others + 1));
     scene.advance(pauseMs - afterMs + 1);
     expect(scene.dialled('push-pull')).toEqual([]);
     scene.advance(20_000);

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EventCopies } from '../../../src/core/messaging/event-copies.ts';
+import { EventCopies, sendersMax } from '../../../src/core/messaging/event-copies.ts';
 import { LamportWindow, windowBytesMax } from '../../../src/core/messaging/lamport-window.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/cases.ts';
@@ -71,7 +71,7 @@ const streams = fc.record({
   // The times cross each width of a msgpack integer.
   first: fc.constantFrom(1, 200, 65_500, 2 ** 32 - 50),
   concurrent: fc.constantFrom(1, 16, 17),
-  copies: fc.constantFrom(1, 31, 40),
+  copies: fc.constantFrom(1, sendersMax - 1, sendersMax + 8),
 });
 
 it('copies of the latest events are recognised with their senders, and no other event is', () => {
@@ -95,7 +95,7 @@ it('copies of the latest events are recognised with their senders, and no other 
     expect(known.recognise(encode(first), sender)).toBe(false);
     for (let copy = 0; copy < copies; copy += 1)
       expect(known.recognise(encode(next), sender)).toBe(concurrent <= 16);
-    const heard = concurrent <= 16 ? Math.min(copies, 31) : 0;
+    const heard = concurrent <= 16 ? Math.min(copies, sendersMax - 1) : 0;
     expect(senders[0]).toEqual([origin, ...Array.from({ length: heard }, () => sender)]);
   });
   fc.assert(property, { numRuns: cases(300) });
