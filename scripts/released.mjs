@@ -7,17 +7,8 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { capture, readIfThere, root } from './run.mjs';
 
-/** The commits of 0.1.0 to 0.8.0, with which the current version must stay compatible. */
-const commits = {
-  released: '4aefce7',
-  'released-917c1fb': '917c1fb',
-  'released-52b66def': '52b66def',
-  'released-28549116': '28549116',
-  'released-8377dd1a': '8377dd1a',
-  'released-a5246d59': 'a5246d59',
-  'released-ce9a938e': 'ce9a938e',
-  'released-ef365539': 'ef365539',
-};
+/** The commit of each release with which the current version must stay compatible. */
+const commits = JSON.parse(readIfThere(join(root, 'test/released/commits.json')));
 
 /** What a build and the tests need of a release, beside the files in its root. */
 const folders = ['src', 'scripts', 'ui', 'packaging'];
@@ -35,7 +26,7 @@ function releasedPeer(id, commit) {
   if (readIfThere(stamp) === stampText) {
     return { ...peer, status: 'ready' };
   }
-  console.log(`Building the released version, ${commit} …`);
+  console.log(`Building the release ${id} …`);
   const reason = make(commit, directory);
   if (reason !== undefined) return { ...peer, status: 'unavailable', reason };
   writeFileSync(stamp, stampText);

@@ -31,7 +31,7 @@ export default stressScenario({
     "a waiting client's cost at a large agent, and the delay of a reader of many names on Consul",
   options: { instances: 10_000, names: 100 },
   async run({ instances, names }) {
-    const builds = { current: present, '0.7.0': releaseOf('released-ce9a938e').root };
+    const builds = { current: present, '0.7.0': releaseOf('0.7.0').root };
     const rows = [];
     for (const [name, root] of Object.entries(builds)) {
       const delays = await disposing(await ConsulServer.start({ open: true }), (consul) =>

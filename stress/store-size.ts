@@ -23,7 +23,7 @@ export default stressScenario({
     'the reads of a registry in a large Consul, and its CPU time for many entries of one owner',
   options: { services: 1_500, entries: 5_000 },
   async run({ services, entries }) {
-    const builds = { current: present, '0.5.0': releaseOf('released-8377dd1a').root };
+    const builds = { current: present, '0.5.0': releaseOf('0.5.0').root };
     const rows = [];
     for (const [name, root] of Object.entries(builds)) {
       const reads = await disposing(await ConsulServer.start({ open: true }), (consul) =>

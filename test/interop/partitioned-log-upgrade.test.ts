@@ -11,15 +11,15 @@ import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
 import { CheckedLoad, LogServers, withPatientStop } from '../support/partitioned-log.ts';
-import { peerRecords } from '../support/peer-records.ts';
+import { commits, peerRecords } from '../support/peer-records.ts';
 
-const release = peerRecords.find(({ id }) => id === 'released-8377dd1a');
+const release = peerRecords.find(({ id }) => id === '0.5.0');
 
 /** Returns the path of the program. */
 function installRelease(folder: string): string {
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
   symlinkSync(join(release?.binary ?? '', '../../..'), join(folder, 'node_modules', 'folkmoot'));
-  const input = execFileSync('git', ['archive', '8377dd1a', 'examples']);
+  const input = execFileSync('git', ['archive', commits['0.5.0']!, 'examples']);
   execFileSync('tar', ['-x', '-C', folder], { input });
   const program = join(folder, 'examples', 'partitioned-log.mjs');
   writeFileSync(program, withPatientStop(readFileSync(program, 'utf8')));

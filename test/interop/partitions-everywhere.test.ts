@@ -75,7 +75,7 @@ describe('partitions', () => {
     await expectHeldBy(observer.registry.partitions?.('log', layout) as Partitions, 'a');
   });
 
-  const releases = ['released', 'released-917c1fb'];
+  const releases = ['0.1.0', '0.2.0'];
   const isBuilt = (id: string) =>
     peerRecords.some((one) => one.id === id && one.status === 'ready');
 

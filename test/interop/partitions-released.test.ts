@@ -17,7 +17,7 @@ import { Crew } from '../support/crew.ts';
 import { peerRecords } from '../support/peer-records.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-const release = peerRecords.find(({ id }) => id === 'released-28549116');
+const release = peerRecords.find(({ id }) => id === '0.4.0');
 const current = { createNode, createRegistry };
 
 async function load<T>(...paths: string[]): Promise<T> {

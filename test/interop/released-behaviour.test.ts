@@ -76,8 +76,8 @@ describe.runIf(releases.every((id) => releaseOf(id).isReady))('the same program'
   });
 
   it.each(harmed)('shows that 0.6.0 is worse than 0.5.0 in: %s', async (measure, program) => {
-    const earlier = buildIn(releaseOf('released-8377dd1a').root);
-    const later = buildIn(releaseOf('released-a5246d59').root);
+    const earlier = buildIn(releaseOf('0.5.0').root);
+    const later = buildIn(releaseOf('0.6.0').root);
     expect((await worseWith(program, earlier, later)).map(({ name }) => name)).toContain(measure);
   });
 });

@@ -137,7 +137,7 @@ for (const id of releases) {
       let compared = 0;
       for (const [name, old] of before.calls) {
         for (const path of await pathsOf(old)) {
-          const isUnchecked = id === 'released' && uncheckedInFirst.test(path.join('.'));
+          const isUnchecked = id === '0.1.0' && uncheckedInFirst.test(path.join('.'));
           for (const value of isUnchecked ? [undefined, null] : values) {
             const options = nest(path, value);
             if ((await refusalOf(old, options)) !== undefined) continue;

@@ -39,10 +39,7 @@ describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
   });
 
   it('are compared closely enough to show that 0.3.0 made a port optional', async () => {
-    const breaks = await breaksOf(
-      await programFor(releaseOf('released-917c1fb').root),
-      latest.root,
-    );
+    const breaks = await breaksOf(await programFor(releaseOf('0.2.0').root), latest.root);
     expect(breaks).toContain('reading ServiceInput.port');
   });
 });

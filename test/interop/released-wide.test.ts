@@ -11,7 +11,7 @@ import { peerRecords } from '../support/peer-records.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const present = { createNode, createRegistry };
-const folders = ['released', 'released-917c1fb'];
+const folders = ['0.1.0', '0.2.0'];
 
 async function release(folder: string): Promise<typeof present> {
   const load = (path: string) =>
@@ -34,8 +34,8 @@ async function cluster(crew: Crew) {
     return { node, registry, at: `127.0.0.1:${node.address.port}` };
   };
   const owner = await start('owner', present);
-  const first = await start('4aefce7', await release('released'), owner);
-  const second = await start('917c1fb', await release('released-917c1fb'), first);
+  const first = await start('first', await release('0.1.0'), owner);
+  const second = await start('second', await release('0.2.0'), first);
   return {
     owner,
     olds: [first, second],
@@ -79,7 +79,7 @@ const isReady = folders.every((id) =>
 );
 
 // Not concurrent: all nodes share this thread, and changing 1,024 services blocks it for longer than a join may take.
-describe.skipIf(!isReady)('a cluster of 4aefce7, 917c1fb and this version', () => {
+describe.skipIf(!isReady)('a cluster of 0.1.0, 0.2.0 and this version', () => {
   it('shows wide records at nodes of this version, and all nodes keep following the other records', async () => {
     await using crew = new Crew();
     const { owner, olds, warnings, newcomer } = await cluster(crew);

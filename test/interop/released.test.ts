@@ -14,8 +14,8 @@ import { freePort } from '../support/ports.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { recordOf } from '../support/service-record.ts';
 
-const record = peerRecords.find(({ id }) => id === 'released');
-const root = new URL('../../.cache/released/', import.meta.url);
+const record = peerRecords.find(({ id }) => id === '0.1.0');
+const root = new URL('../../.cache/0.1.0/', import.meta.url);
 const load = (path: string) => import(pathToFileURL(fileURLToPath(new URL(path, root))).href);
 
 const present = { createNode, createRegistry };

@@ -28,7 +28,7 @@ interface Place {
   readonly snapshot: string;
 }
 
-const released = peerRecords.find(({ id, status }) => id === 'released' && status === 'ready');
+const released = peerRecords.find(({ id, status }) => id === '0.1.0' && status === 'ready');
 
 describeWithPeers('a cluster of Serf’s agents and of the released version', (peer) => {
   it.skipIf(released === undefined)(

@@ -10,7 +10,6 @@ interface LeftOut {
 
 export interface TestedRelease {
   readonly version: string;
-  readonly commit: string;
   /**
    * The tests in which the next release changed or dropped an assertion: parts of their names, by file. The next
    * release's copies stand in for all others. The latest release has no such list.
@@ -22,7 +21,6 @@ export interface TestedRelease {
 export const releases: readonly TestedRelease[] = [
   {
     version: '0.4.0',
-    commit: '28549116',
     rewritten: {
       'test/integration/package/systemd-unit.test.ts': ['waits for as long as the agent takes'],
       'test/integration/serving/grpc.test.ts': ['reports its health and its maintenance'],
@@ -38,7 +36,6 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.5.0',
-    commit: '8377dd1a',
     rewritten: {
       'test/integration/registry/distributed-log.test.ts': [
         'kills its own servers if it is told to',
@@ -60,7 +57,6 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.6.0',
-    commit: 'a5246d59',
     rewritten: {},
     leftOut: {
       conflictsWithRelease: [
@@ -78,7 +74,6 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.7.0',
-    commit: 'ce9a938e',
     rewritten: {
       'test/integration/node/ended.test.ts': ['raises an alert, and hides no outage'],
       'test/integration/package/guides.test.ts': [
@@ -98,5 +93,5 @@ export const releases: readonly TestedRelease[] = [
       ],
     },
   },
-  { version: '0.8.0', commit: 'ef365539', leftOut: {} },
+  { version: '0.8.0', leftOut: {} },
 ];

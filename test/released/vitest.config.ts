@@ -5,6 +5,7 @@ import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
 
 import { LongestFirst } from '../support/longest-first.ts';
+import { commits } from '../support/peer-records.ts';
 import { checkOut, entries, present } from './check-out.ts';
 import { releases } from './releases.ts';
 import type { TestedRelease } from './releases.ts';
@@ -46,7 +47,7 @@ function testsOf({ rewritten }: TestedRelease, root: string, kind: Kind): string
 }
 
 function project(release: TestedRelease, kind: Kind) {
-  const root = checkOut(release.commit);
+  const root = checkOut(commits[release.version]!);
   return {
     root,
     plugins: kind === 'sim' ? [currentExports(root)] : [currentArchive],

@@ -25,19 +25,13 @@ export type Server =
   | 'coredns'
   | 'docker-compose';
 
-/** The builds of 0.1.0 to 0.8.0. */
-export const releases = [
-  'released',
-  'released-917c1fb',
-  'released-52b66def',
-  'released-28549116',
-  'released-8377dd1a',
-  'released-a5246d59',
-  'released-ce9a938e',
-  'released-ef365539',
-] as const;
+export type Release = `${number}.${number}.${number}`;
 
-export type Release = (typeof releases)[number];
+/** The commit of each release, oldest first. */
+export const commits: Readonly<Record<string, string>> = JSON.parse(
+  readFileSync(new URL('../released/commits.json', import.meta.url), 'utf8'),
+);
+export const releases = Object.keys(commits) as Release[];
 
 export interface PeerRecord {
   readonly id: Peer['id'] | 'namespaces' | Release | Server;
