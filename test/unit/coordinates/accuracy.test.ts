@@ -26,28 +26,24 @@ const seed = 14;
 const cycles = 1_000;
 
 describe('clients that measure each other', () => {
-  // TestPerformance_Line
   // Go: TestPerformance_Line
   it('find out that they stand in a line', () => {
     const accuracy = accuracyAfter(clients(10, seed), line(10, 0.01), seed);
     expectWithin(accuracy, { average: 0.0031, worst: 0.013 });
   });
 
-  // TestPerformance_Grid
   // Go: TestPerformance_Grid
   it('find out that they stand on a grid', () => {
     const accuracy = accuracyAfter(clients(25, seed), grid(25, 0.01), seed);
     expectWithin(accuracy, { average: 0.0016, worst: 0.023 });
   });
 
-  // TestPerformance_Split
   // Go: TestPerformance_Split
   it('find out which of two sites each is at', () => {
     const accuracy = accuracyAfter(clients(25, seed), split(25, 0.001, 0.01), seed);
     expectWithin(accuracy, { average: 0.00006, worst: 0.00048 });
   });
 
-  // TestPerformance_Height
   // Go: TestPerformance_Height
   it('find out that one of them is far from all in a circle, and give it the height', () => {
     const radius = 0.1;
@@ -59,7 +55,6 @@ describe('clients that measure each other', () => {
     expectWithin(accuracy, { average: 0.0028, worst: 0.064 });
   });
 
-  // TestPerformance_Drift
   // Go: TestPerformance_Drift
   it('come back to the origin together when they start in a corner of the space', () => {
     const side = 0.5;
@@ -81,7 +76,6 @@ describe('clients that measure each other', () => {
     expect(magnitude(middleOf(nodes))).toBeLessThanOrEqual(0.8 * baseline);
   });
 
-  // TestPerformance_Random
   // Go: TestPerformance_Random
   it('stay close to distances that fit no geometry', () => {
     const accuracy = accuracyAfter(clients(25, seed), noise(seed), seed);

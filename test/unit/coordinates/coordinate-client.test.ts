@@ -20,13 +20,11 @@ function clientWith(changes: Partial<CoordinateConfig> = {}): CoordinateClient {
 }
 
 describe('a coordinate client', () => {
-  // TestClient_NewClient
   // Go: TestClient_NewClient
   it('needs a dimension', () => {
     expect(() => clientWith({ dimensions: 0 })).toThrow(RangeError);
   });
 
-  // TestClient_NewClient
   // Go: TestClient_NewClient
   it('starts at the origin', () => {
     const client = clientWith();
@@ -34,7 +32,6 @@ describe('a coordinate client', () => {
     expect(client.resets).toBe(0);
   });
 
-  // TestClient_Update
   // Go: TestClient_Update
   it('moves away from a node that is further than it seemed', () => {
     const client = clientWith();
@@ -52,7 +49,6 @@ describe('a coordinate client', () => {
     expect(client.distanceTo(other)).toBeLessThan(1);
   });
 
-  // TestClient_Update
   // Go: TestClient_Update
   it('stays where it is put', () => {
     const client = clientWith();
@@ -84,7 +80,6 @@ describe('a coordinate client', () => {
     expect(client.coordinate.adjustment).toBe(0);
   });
 
-  // TestClient_DistanceTo
   // Go: TestClient_DistanceTo
   it('estimates the distance to another coordinate', () => {
     const client = clientWith({ heightMinSeconds: 0 });
@@ -93,7 +88,6 @@ describe('a coordinate client', () => {
 });
 
 describe('implausible round-trip times', () => {
-  // TestClient_InvalidInPingValues
   // Go: TestClient_InvalidInPingValues
   it.each([2 ** 63 / 1e9, -35, 11, -1e-9, NaN, Infinity])(
     'are refused and move nothing: %s s',
@@ -116,7 +110,6 @@ describe('implausible round-trip times', () => {
 describe('the latency filter', () => {
   const filter = (): LatencyFilter => new LatencyFilter(3, 100);
 
-  // TestClient_latencyFilter
   // Go: TestClient_latencyFilter
   it('gives the median of the last three round trips, of two the longer', () => {
     const latencies = filter();
@@ -131,7 +124,6 @@ describe('the latency filter', () => {
     expect(latencies.sample('a', 1.9)).toBe(0.2);
   });
 
-  // TestClient_latencyFilter
   // Go: TestClient_latencyFilter
   it('keeps separate samples for each node, and can forget a node', () => {
     const latencies = filter();
@@ -172,7 +164,6 @@ describe('the latency filter', () => {
 });
 
 describe('an invalid coordinate', () => {
-  // TestClient_NaN_Defense
   // Go: TestClient_NaN_Defense
   it.each([NaN, Infinity, -Infinity])('is refused with a %s in it, as a peer and as own', (odd) => {
     const client = clientWith();
@@ -189,7 +180,6 @@ describe('an invalid coordinate', () => {
     expect(client.coordinate).toEqual(origin);
   });
 
-  // TestClient_NaN_Defense
   // Go: TestClient_NaN_Defense
   it('is refused in other dimensions, as a peer and as own', () => {
     const client = clientWith();
@@ -210,7 +200,6 @@ describe('an invalid coordinate', () => {
 });
 
 describe('a coordinate that has become invalid', () => {
-  // TestClient_NaN_Defense
   // Go: TestClient_NaN_Defense
   it('starts anew, once, and is counted', () => {
     const client = clientWith();

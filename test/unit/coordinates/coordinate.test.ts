@@ -34,7 +34,6 @@ function expectClose(actual: readonly number[], expected: readonly number[]): vo
 }
 
 describe('a fresh coordinate', () => {
-  // TestCoordinate_NewCoordinate
   // Go: TestCoordinate_NewCoordinate
   it('lies at the origin, in as many dimensions as configured, with the highest error', () => {
     expect(originCoordinate(defaultCoordinateConfig)).toEqual({
@@ -48,7 +47,6 @@ describe('a fresh coordinate', () => {
 });
 
 describe('a coordinate', () => {
-  // TestCoordinate_Clone
   // Go: TestCoordinate_Clone
   it('stays as it was when another is made from it', () => {
     const before = structuredClone(here);
@@ -58,7 +56,6 @@ describe('a coordinate', () => {
     expect(pushed.vec).not.toBe(here.vec);
   });
 
-  // TestCoordinate_IsValid
   // Go: TestCoordinate_IsValid
   it.each([NaN, Infinity, -Infinity])('is not valid with a %s in any of its fields', (strange) => {
     expect(isValidCoordinate(here)).toBe(true);
@@ -70,7 +67,6 @@ describe('a coordinate', () => {
     expect(isValidCoordinate({ ...here, height: strange })).toBe(false);
   });
 
-  // TestCoordinate_IsCompatibleWith
   // Go: TestCoordinate_IsCompatibleWith
   it('is compatible with those of as many dimensions only', () => {
     expect(areCompatible(here, there)).toBe(true);
@@ -81,7 +77,6 @@ describe('a coordinate', () => {
 });
 
 describe('a force', () => {
-  // TestCoordinate_ApplyForce
   // Go: TestCoordinate_ApplyForce
   it('pushes straight away from the other, by its own strength whatever the distance', () => {
     const above = at(0, 0, 2.9);
@@ -92,7 +87,6 @@ describe('a force', () => {
     expectClose(left.vec, [-2, 0, -5.3]);
   });
 
-  // TestCoordinate_ApplyForce
   // Go: TestCoordinate_ApplyForce
   it('separates two in one place in a random direction, by its strength', () => {
     const [first, second] = [1, 2].map((seed) =>
@@ -104,7 +98,6 @@ describe('a force', () => {
     expect(first?.height).toBe(0);
   });
 
-  // TestCoordinate_ApplyForce
   // Go: TestCoordinate_ApplyForce
   it('raises the height when it pushes and lowers it, never below the least, when it pulls', () => {
     const origin = originCoordinate(raised);
@@ -117,7 +110,6 @@ describe('a force', () => {
     expect(pulled.height).toBe(10e-6);
   });
 
-  // TestCoordinate_ApplyForce
   // Go: TestCoordinate_ApplyForce
   it('throws for coordinates of different dimensions', () => {
     const push = { other: at(1, 2), forceSeconds: 1 };
@@ -126,7 +118,6 @@ describe('a force', () => {
 });
 
 describe('the distance', () => {
-  // TestCoordinate_DistanceTo
   // Go: TestCoordinate_DistanceTo
   it('is Euclidean, and the same from both sides', () => {
     expect(distance(here, here)).toBe(0);
@@ -134,7 +125,6 @@ describe('the distance', () => {
     expect(distance(there, here)).toBe(distance(here, there));
   });
 
-  // TestCoordinate_DistanceTo
   // Go: TestCoordinate_DistanceTo
   it('counts adjustments, but not when they would leave nothing of it', () => {
     const shifted = distance({ ...here, adjustment: 0.1 }, { ...there, adjustment: 0.2 });
@@ -143,21 +133,18 @@ describe('the distance', () => {
     expect(distance({ ...here, adjustment: -1e6 }, there)).toBeCloseTo(apart, 9);
   });
 
-  // TestCoordinate_DistanceTo
   // Go: TestCoordinate_DistanceTo
   it('counts the heights of both, which every path between them climbs and descends', () => {
     const raisedDistance = distance({ ...here, height: 0.7 }, { ...there, height: 0.1 });
     expect(raisedDistance).toBeCloseTo(apart + 0.8, 9);
   });
 
-  // TestCoordinate_DistanceTo
   // Go: TestCoordinate_DistanceTo
   it('throws for coordinates of different dimensions', () => {
     expect(() => distance(here, at(1, 2))).toThrow(RangeError);
     expect(() => distance(at(1, 2), here)).toThrow(RangeError);
   });
 
-  // TestCoordinate_dist_Example
   // Go: TestCoordinate_dist_Example
   it('is what the formula that Serf documents for its users gives, cut to nanoseconds', () => {
     const a = { ...here, height: 0.004, adjustment: -0.002 };
@@ -177,7 +164,6 @@ describe('the distance', () => {
     expect(distance(at(-1e300, 0, 0), at(1e300, 0, 0))).toBe(2 ** 63 / 1e9);
   });
 
-  // TestCoordinate_rawDistanceTo
   // Go: TestCoordinate_rawDistanceTo
   it('leaves the adjustments out when raw, but not the heights', () => {
     expect(rawDistance(here, here)).toBe(0);
@@ -190,28 +176,24 @@ describe('the distance', () => {
 });
 
 describe('vectors', () => {
-  // TestCoordinate_add
   // Go: TestCoordinate_add
   it('add up by component', () => {
     expect(sum([1, -3, 3], [-4, 5, 6])).toEqual([-3, 2, 9]);
     expect(sum([1, -3, 3], [0, 0, 0])).toEqual([1, -3, 3]);
   });
 
-  // TestCoordinate_diff
   // Go: TestCoordinate_diff
   it('subtract by component', () => {
     expect(difference([1, -3, 3], [-4, 5, 6])).toEqual([5, -8, -3]);
     expect(difference([1, -3, 3], [0, 0, 0])).toEqual([1, -3, 3]);
   });
 
-  // TestCoordinate_magnitude
   // Go: TestCoordinate_magnitude
   it('have their Euclidean length', () => {
     expect(magnitude([0, 0, 0])).toBe(0);
     expect(magnitude([1, -2, 3])).toBeCloseTo(3.7416573867739413, 12);
   });
 
-  // TestCoordinate_unitVectorAt
   // Go: TestCoordinate_unitVectorAt
   it('give a direction of length one, and how far apart the two are', () => {
     const { unit, separation } = unitVectorAt([1, 2, 3], [0.5, 0.6, 0.7], random);
@@ -220,7 +202,6 @@ describe('vectors', () => {
     expect(separation).toBeCloseTo(magnitude([0.5, 1.4, 2.3]), 12);
   });
 
-  // TestCoordinate_unitVectorAt
   // Go: TestCoordinate_unitVectorAt
   it('give a random unit vector, and a distance of zero, for two equal points', () => {
     const { unit, separation } = unitVectorAt([1, 2, 3], [1, 2, 3], random);

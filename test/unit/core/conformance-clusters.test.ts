@@ -54,7 +54,6 @@ function emit(sim: Simulation, id: string, name: string, payload = ''): void {
 }
 
 describe('a member', () => {
-  // TestSerf_eventsFailed
   // Go: TestSerf_eventsFailed
   it('that crashes causes a join, a failure and a reap event', () => {
     const sim = cluster(2, quick);
@@ -63,7 +62,6 @@ describe('a member', () => {
     expect(eventsAbout(sim, 'n1', 'n2')).toEqual(['member-join', 'member-failed', 'member-reap']);
   });
 
-  // TestSerf_eventsLeave
   // Go: TestSerf_eventsLeave
   it('that leaves causes a join and a leave event, and has the status left', () => {
     const sim = cluster(2);
@@ -72,7 +70,6 @@ describe('a member', () => {
     expect(eventsAbout(sim, 'n1', 'n2')).toEqual(['member-join', 'member-leave']);
   });
 
-  // TestSerf_RemoveFailed_eventsLeave
   // Go: TestSerf_RemoveFailed_eventsLeave
   it('that fails and is forced out causes a join, a failure and a leave event, and has the status left', () => {
     const sim = cluster(2);
@@ -83,7 +80,6 @@ describe('a member', () => {
     expect(sim.node('n1').statusOf('n2')).toBe('left');
   });
 
-  // TestSerf_joinLeave
   // Go: TestSerf_joinLeave
   it('that left is forgotten: the one who stayed counts one, and so does the one who left', () => {
     const sim = cluster(2, quick);
@@ -92,7 +88,6 @@ describe('a member', () => {
     expect(sim.node('n1').statusOf('n2')).toBeUndefined();
   });
 
-  // TestSerf_reconnect
   // Go: TestSerf_reconnect
   it('that failed and starts again without a join is found by those who remember it', () => {
     const sim = cluster(2);
@@ -103,7 +98,6 @@ describe('a member', () => {
     expect(eventsAbout(sim, 'n1', 'n2')).toEqual(['member-join', 'member-failed', 'member-join']);
   });
 
-  // TestSerf_leaveRejoinDifferentRole
   // Go: TestSerf_leaveRejoinDifferentRole
   it('that left and comes back with another role is seen with that', () => {
     const sim = createSimulation();
@@ -117,7 +111,6 @@ describe('a member', () => {
     expect(sim.node('n1').members.get('n2')?.tags.get('role')).toBe('bar');
   });
 
-  // TestSerf_joinLeave_ltime
   // Go: TestSerf_joinLeave_ltime
   it('joins at Lamport time 1, and its leave moves the clocks of the others', () => {
     const sim = createSimulation();
@@ -134,7 +127,6 @@ describe('a member', () => {
 });
 
 describe('user events', () => {
-  // TestSerf_eventsUser
   // Go: TestSerf_eventsUser
   it('reach another member in order, with their payloads', () => {
     const sim = cluster(2);
@@ -146,7 +138,6 @@ describe('user events', () => {
     expect(events).toEqual(['event! test', 'second foobar']);
   });
 
-  // TestMemberlist_UserData
   // Go: TestMemberlist_UserData
   it('are each delivered once when there are 256 of them', () => {
     const sim = cluster(2);
@@ -157,7 +148,6 @@ describe('user events', () => {
     expect(events.map((event) => event.trim()).toSorted()).toEqual(names.toSorted());
   });
 
-  // TestSerf_Join_IgnoreOld
   // Go: TestSerf_Join_IgnoreOld
   it('from before a join are delivered unless the node ignores old events', () => {
     const toldAfterJoin = (ignoreOld: boolean): string[] => {
@@ -207,7 +197,6 @@ describe('a query', () => {
     return { came: came.toSorted(), summary };
   }
 
-  // TestSerf_Query
   // Go: TestSerf_Query, TestMemberlist_SendTo
   it('is acknowledged by both of two, the asker too, and answered by the one that answers', () => {
     const sim = cluster(2);
@@ -218,7 +207,6 @@ describe('a query', () => {
     expect(summary.responses).toEqual(['n1']);
   });
 
-  // TestSerf_Query_Filter
   // Go: TestSerf_Query_Filter
   it('for one of three with a relay factor brings one ack and one answer', () => {
     const sim = cluster(3);
@@ -232,7 +220,6 @@ describe('a query', () => {
 describe('a join', () => {
   const key = new Uint8Array(16).fill(3);
 
-  // TestMemberlist_Join_with_Labels, TestMemberlist_Join_with_Labels_and_Encryption
   // Go: TestMemberlist_Join_with_Labels, TestMemberlist_Join_with_Labels_and_Encryption
   it.each([{ keys: [] }, { keys: [key] }])(
     'brings those together that have the same label, and no others: $keys.length keys',
@@ -255,7 +242,6 @@ describe('a join', () => {
     },
   );
 
-  // TestMemberlist_JoinDifferentNetworksMultiMasks
   // Go: TestMemberlist_JoinDifferentNetworksMultiMasks
   it('from a network that is not allowed shows the members to the newcomer, but not the newcomer to them', () => {
     const strict = { limits: { allowedCidrs: [['10.0.0.0', 24] as const] } };
@@ -268,7 +254,6 @@ describe('a join', () => {
     expect(views).toEqual([['n1', 'n2'], ['n1', 'n2'], ['n1', 'n2', 'n3']]); // prettier-ignore
   });
 
-  // TestMemberlist_Integ
   // Go: TestMemberlist_Integ
   it('of 16 encrypted nodes makes one cluster', () => {
     const sim = cluster(16, { keys: [key] });

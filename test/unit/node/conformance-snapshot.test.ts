@@ -53,7 +53,6 @@ function sees(node: FolkmootNode, name: string, status: string): Promise<boolean
 }
 
 describe('a node with a snapshot', () => {
-  // TestSerf_SnapshotRecovery
   // Go: TestSerf_SnapshotRecovery
   it('that was killed and forced out comes back by itself, and gets no event twice', async () => {
     await using s1 = await start('s1', '10.0.0.1');
@@ -78,7 +77,6 @@ describe('a node with a snapshot', () => {
     expect(after).toEqual(['later']);
   });
 
-  // TestSerf_Leave_SnapshotRecovery
   // Go: TestSerf_Leave_SnapshotRecovery
   it('that left does not come back by itself', async () => {
     await using s1 = await start('s1', '10.0.0.1');

@@ -34,7 +34,6 @@ function readStream(bytes: Uint8Array, label: string) {
 }
 
 describe('a label', () => {
-  // TestAddLabelHeaderToPacket
   // Go: TestAddLabelHeaderToPacket
   it('goes before a packet as 244, its length and itself; 255 bytes are the most', () => {
     expect(toHex(sealed(''))).toBe(toHex(nack));
@@ -43,7 +42,6 @@ describe('a label', () => {
     expect(() => sealed('a'.repeat(256))).toThrow(RangeError);
   });
 
-  // TestAddLabelHeaderToStream
   // Go: TestAddLabelHeaderToStream
   it('goes before a stream in the same way', () => {
     const bare = toHex(stream(''));
@@ -52,7 +50,6 @@ describe('a label', () => {
     expect(() => stream('a'.repeat(256))).toThrow(RangeError);
   });
 
-  // TestRemoveLabelHeaderFromPacket
   // Go: TestRemoveLabelHeaderFromPacket
   it('is taken off a packet, which is dropped when it is empty or cut off', () => {
     expect(openPacket(sealed('abc'), labelled('abc'))).toMatchObject({
@@ -70,7 +67,6 @@ describe('a label', () => {
     expect(openPacket(new Uint8Array(0), plain).drops).toEqual(['empty']);
   });
 
-  // TestRemoveLabelHeaderFromStream, TestHandleConn_NilConnAfterRemoveLabelHeaderFromStream
   // Go: TestHandleConn_NilConnAfterRemoveLabelHeaderFromStream, TestRemoveLabelHeaderFromStream
   it('is taken off a stream, which fails without an answer when it is empty or cut off', () => {
     expect(readStream(stream('abc'), 'abc')).toEqual({ kind: 'message', message: ping });
@@ -84,7 +80,6 @@ describe('a label', () => {
     expect(readStream(new Uint8Array(0), '')).toMatchObject({ reason: 'empty', answer: false });
   });
 
-  // TestLabelOverhead
   // Go: TestLabelOverhead
   it('adds 0, 3 and 9 bytes when it is empty, of one letter, and of seven', () => {
     expect(['', 'a', 'abcdefg'].map((label) => packetOverhead(labelled(label)))).toEqual([0, 3, 9]);
@@ -102,7 +97,6 @@ describe('encryption', () => {
   const user = (size: number) => new Uint8Array(size).fill(8);
   const options = { compression: false, checksum: false };
 
-  // TestPKCS7, TestEncryptDecrypt_V0
   // Go: TestPKCS7, TestEncryptDecrypt_V0
   it('of version 0 pads to whole blocks, whatever the size', () => {
     const security = { keyring: ring(0), label: '' };
@@ -118,7 +112,6 @@ describe('encryption', () => {
     }
   });
 
-  // TestEncryptDecrypt_V1
   // Go: TestEncryptDecrypt_V1
   it('of version 1 adds 29 bytes, whatever the size', () => {
     const security = { keyring: ring(0), label: 'random data' };
@@ -131,7 +124,6 @@ describe('encryption', () => {
     }
   });
 
-  // TestKeyRing_MultiKeyEncryptDecrypt
   // Go: TestKeyRing_MultiKeyEncryptDecrypt
   it('by a secondary key is undone until that key is removed', () => {
     const keyring = ring(0, 1, 2);
@@ -145,7 +137,6 @@ describe('encryption', () => {
     expect(openPacket(seal(0), security).messages).toHaveLength(1);
   });
 
-  // TestEncryptDecryptState
   // Go: TestEncryptDecryptState
   // Differs from TestEncryptDecryptState: The size of a remote state is not sampled; the rest is
   // asserted.
@@ -179,7 +170,6 @@ describe('encryption', () => {
 describe('a compound', () => {
   const parts = [nack, nack, nack];
 
-  // TestMakeCompoundMessage, TestDecodeCompoundMessage
   // Go: TestMakeCompoundMessage, TestDecodeCompoundMessage
   it('of three takes two bytes, and two for each, and gives them back', () => {
     const bytes = encodeCompound(parts);
@@ -187,7 +177,6 @@ describe('a compound', () => {
     expect(openPacket(bytes, plain)).toMatchObject({ messages: parts.map(() => ({})), drops: [] });
   });
 
-  // TestDecodeCompoundMessage_Trunc
   // Go: TestDecodeCompoundMessage_Trunc
   it('that is cut off in its last part gives the two before it', () => {
     const opened = openPacket(encodeCompound(parts).subarray(0, -1), plain);
@@ -195,7 +184,6 @@ describe('a compound', () => {
     expect(opened.drops).toEqual(['truncated']);
   });
 
-  // TestDecodeCompoundMessage_NumberOfPartsOverflow
   // Go: TestDecodeCompoundMessage_NumberOfPartsOverflow
   it('that announces 128 parts and ends is dropped', () => {
     const opened = openPacket(fromHex('0780'), plain);
@@ -205,7 +193,6 @@ describe('a compound', () => {
 
 // Some take tens of megabytes, on cores that other tests want too.
 describe('compression', { timeout: 60_000 }, () => {
-  // TestCompressDecompressPayload
   // Go: TestCompressDecompressPayload
   it('gives back what it was given', () => {
     const packed = compress(Buffer.from('testing'));
@@ -213,7 +200,6 @@ describe('compression', { timeout: 60_000 }, () => {
     expect(Buffer.from(decompress(packed, range)).toString()).toBe('testing');
   });
 
-  // TestDecompressPayload_Limit
   // Go: TestDecompressPayload_Limit
   it('is undone up to 40 MiB, more than an encrypted stream may have, and not beyond', () => {
     const undo = (bytes: number): number => {
@@ -230,7 +216,6 @@ describe('compression', { timeout: 60_000 }, () => {
 describe('a stream that announces too much', () => {
   const text = (name: string): string => (0xa0 | name.length).toString(16) + toHex(Buffer.from(name)); // prettier-ignore
 
-  // TestReadRemoteState_Limits, TestReadUserMsg_Limit
   // Go: TestReadRemoteState_Limits, TestReadUserMsg_Limit
   it.each([
     [

@@ -52,7 +52,6 @@ function expectAbout(actualMs: number, expectedMs: number): void {
 }
 
 describe('a suspicion', () => {
-  // TestMemberList_ProbeNode_Suspect_Dogpile
   // Go: TestMemberList_ProbeNode_Suspect_Dogpile
   it.each([
     { nodes: 2, confirmations: 0, ms: 500 },
@@ -76,7 +75,6 @@ describe('a suspicion', () => {
     },
   );
 
-  // TestSuspicion_Timer
   // Go: TestSuspicion_Timer
   it.each([
     { accusers: [], confirmed: 0, ms: 2000 },
@@ -106,7 +104,6 @@ describe('a suspicion', () => {
     },
   );
 
-  // TestSuspicion_Timer_ZeroK
   // Go: TestSuspicion_Timer_ZeroK
   it('that nobody is there to confirm lasts the least, and another accuser is no news', () => {
     const node = suspecting(3, { suspicionMult: 4, suspicionMaxTimeoutMult: 1200 });
@@ -115,7 +112,6 @@ describe('a suspicion', () => {
     expect(failsAfter(node)).toBe(4000);
   });
 
-  // TestSuspicion_Timer_Immediate
   // Go: TestSuspicion_Timer_Immediate
   it('that is overdue by the time it is confirmed ends at once', () => {
     const node = suspecting(3, {
@@ -152,7 +148,6 @@ function nack(node: Harness, missing = 0): void {
 }
 
 describe('a probe', () => {
-  // TestMemberList_NextSeq, TestMemberList_Probe, TestMemberList_ProbeNode
   // Go: TestMemberList_Probe, TestMemberList_ProbeNode, TestMemberList_NextSeq
   it('has a unique sequence number, counted from 1, and leaves a member that answers alive', () => {
     const { node, target } = probing();
@@ -180,7 +175,6 @@ describe('a probe', () => {
     },
   );
 
-  // TestMemberList_ProbeNode_FallbackTCP
   // Go: TestMemberList_ProbeNode_FallbackTCP, TestTCPPing
   it('that neither packets nor the stream get through suspects in its own time', () => {
     const { node, target } = probing();
@@ -194,7 +188,6 @@ describe('a probe', () => {
     expect(node.now - start).toBe(1000);
   });
 
-  // TestTCPPing
   // Go: TestTCPPing
   it('takes nothing but an ack for an answer on its stream', () => {
     const { node, target } = probing();
@@ -205,7 +198,6 @@ describe('a probe', () => {
     expect(node.member(target.node)?.status).toBe('suspect');
   });
 
-  // TestMemberlist_FailedRemote
   // Go: TestMemberlist_FailedRemote
   // Differs from TestMemberlist_FailedRemote: Only answers decide a probe, not errors of sockets.
   it('is judged by answers alone, whatever sending came to', () => {
@@ -220,7 +212,6 @@ describe('a probe', () => {
     }
   });
 
-  // TestMemberList_ProbeNode_Awareness_Degraded
   // Go: TestMemberList_ProbeNode_Awareness_Degraded
   it('takes twice as long at a health of 1, which stays so if every relay sends its nack', () => {
     const node = new Harness();
@@ -235,7 +226,6 @@ describe('a probe', () => {
     expect(node.engine.stats().healthScore).toBe(1);
   });
 
-  // TestMemberList_ProbeNode_Awareness_MissedNack
   // Go: TestMemberList_ProbeNode_Awareness_MissedNack
   it('of a silent member costs one point of health for one missing nack', () => {
     const { node, target } = probing();
@@ -246,7 +236,6 @@ describe('a probe', () => {
     expect(node.engine.stats().healthScore).toBe(1);
   });
 
-  // TestMemberList_ProbeNode_Awareness_OldProtocol
   // Go: TestMemberList_ProbeNode_Awareness_OldProtocol
   it('of a silent member costs one point when no relay is new enough to send a nack', () => {
     const { node, target } = probing({}, Uint8Array.of(1, 3, 2, 2, 5, 5));
@@ -257,7 +246,6 @@ describe('a probe', () => {
     expect(node.engine.stats().healthScore).toBe(1);
   });
 
-  // TestMemberList_invokeAckHandler_Channel_Nack
   // Go: TestMemberList_invokeAckHandler_Channel_Nack
   it('is answered by an ack that comes after a nack', () => {
     const { node, target } = probing();
@@ -270,7 +258,6 @@ describe('a probe', () => {
 });
 
 describe('a probe for another', () => {
-  // TestMemberList_setProbeChannels, TestMemberList_setAckHandler
   // Go: TestMemberList_setProbeChannels, TestMemberList_setAckHandler
   it('ends with its nack: a later ack is not forwarded', () => {
     const node = new Harness();
@@ -288,7 +275,6 @@ describe('a probe for another', () => {
     expect(node.sentOf('ack')).toEqual([]);
   });
 
-  // TestMemberList_invokeAckHandler
   // Go: TestMemberList_invokeAckHandler
   it('passes one ack on, and none that nobody waits for', () => {
     const node = new Harness();
@@ -321,7 +307,6 @@ describe('a probe for another', () => {
 });
 
 describe('a ping', () => {
-  // TestHandleCompoundPing
   // Go: TestHandleCompoundPing
   it('is answered as often as it is in a packet', () => {
     const node = new Harness({ coordinates: false });
@@ -330,7 +315,6 @@ describe('a ping', () => {
     expect(node.sentOf('ack').map(({ sequence }) => sequence)).toEqual([42, 42, 42]);
   });
 
-  // TestSendMsg_Piggyback
   // Go: TestSendMsg_Piggyback
   it('is answered together with the news that waits', () => {
     const node = new Harness();
@@ -349,7 +333,6 @@ describe('a ping', () => {
     ]);
   });
 
-  // TestMemberList_ProbeNode_Buddy
   // Go: TestMemberList_ProbeNode_Buddy
   it('that comes with a suspicion of this node is answered, and the suspicion refuted', () => {
     const node = new Harness({ gossipNodes: 0 });
@@ -364,7 +347,6 @@ describe('a ping', () => {
     );
   });
 
-  // TestRawSendUdp_CRC
   // Go: TestRawSendUdp_CRC
   it('and its ack carry no checksum; gossip has one if the receiver supports it', () => {
     const node = new Harness();

@@ -85,7 +85,6 @@ describe('a node that is pinged', () => {
 });
 
 describe('a node that probes', () => {
-  // TestSerf_Coordinates
   // Go: TestSerf_Coordinates, TestMemberlist_PingDelegate
   // Go: TestMemberList_invokeAckHandler_Channel_Ack
   it('learns where the other is and moves itself, and counts as being where it moved to', () => {
@@ -150,7 +149,6 @@ describe('a node that probes', () => {
     expect(node.engine.coordinates.get('a')).toEqual(moved);
   });
 
-  // TestSerf_Coordinates
   // Go: TestSerf_Coordinates
   it('forgets where a member is when it is reaped', () => {
     const node = probing({ reconnectTimeoutMs: 1_000, reapIntervalMs: 500 });
@@ -175,7 +173,6 @@ describe('a node that probes', () => {
     expect([...node.engine.coordinates.keys()]).toEqual(['a']);
   });
 
-  // TestSerf_PingDelegateVersioning
   // Go: TestSerf_PingDelegateVersioning
   it('ignores a payload of another version, and counts the other as alive all the same', () => {
     const node = probing();
@@ -187,7 +184,6 @@ describe('a node that probes', () => {
     expect(node.facts('node-suspected')).toEqual([]);
   });
 
-  // TestSerf_PingDelegateRogueCoordinate
   // Go: TestSerf_PingDelegateRogueCoordinate
   it('refuses and counts a coordinate of other dimensions, and counts its owner as alive', () => {
     const node = probing();
@@ -219,7 +215,6 @@ describe('a node that probes', () => {
 });
 
 describe('a node with coordinates turned off', () => {
-  // TestSerf_Coordinates
   // Go: TestSerf_Coordinates
   it('sends and learns no coordinates, and probes as usual', () => {
     const node = probing({ coordinates: false });

@@ -49,14 +49,12 @@ describe('the broadcast queue', () => {
     expect(take(queue)).toEqual(['one 2', 'six 1', 'two 1']);
   });
 
-  // TestTransmitLimited_GetBroadcasts
   // Go: TestTransmitLimited_GetBroadcasts
   it('fits four messages of 18 bytes into 80 with 2 bytes for each, three with 3', () => {
     expect(take(queueOf(four), { bytesFree: 80, overhead: 2 })).toHaveLength(4);
     expect(take(queueOf(four), { bytesFree: 80, overhead: 3 })).toHaveLength(3);
   });
 
-  // TestTransmitLimited_GetBroadcasts_Limit
   // Go: TestTransmitLimited_GetBroadcasts_Limit
   it('gives 3, 3, 2 and then none of four messages that may go twice', () => {
     const queue = queueOf(four);
@@ -69,7 +67,6 @@ describe('the broadcast queue', () => {
     expect(queue.size).toBe(0);
   });
 
-  // TestTransmitLimited_Prune
   // Go: TestTransmitLimited_Prune
   it('keeps the newest two of four when it has room for two, and says so of the others', () => {
     const queue = new BroadcastQueue(2);
@@ -82,7 +79,6 @@ describe('the broadcast queue', () => {
     expect(take(queue).toSorted()).toEqual(four.slice(2));
   });
 
-  // TestTransmitLimited_ordering
   // Go: TestTransmitLimited_ordering
   it('sends those sent 0, 3, 4, 7 and 10 times in this order', () => {
     const queue = new BroadcastQueue(100);
@@ -101,7 +97,6 @@ describe('the broadcast queue', () => {
     expect(take(queue)).toEqual(['node0', 'node2', 'node3', 'node4', 'node1']);
   });
 
-  // TestSerf_getQueueMax
   // Go: TestSerf_getQueueMax
   it('holds 4,096 messages by default', () => {
     expect(defaultLimits.broadcastQueueMax).toBe(4096);
@@ -109,7 +104,6 @@ describe('the broadcast queue', () => {
 });
 
 describe('formulas', () => {
-  // TestPushPullScale
   // Go: TestPushPullScale
   it('leave the push/pull interval to 32 nodes, double it to 64, triple it to 128', () => {
     for (let nodes = 0; nodes <= 128; nodes += 1) {
@@ -118,7 +112,6 @@ describe('formulas', () => {
     }
   });
 
-  // TestSuspicionTimeout
   // Go: TestSuspicionTimeout
   it.each([
     [5, 1000],
@@ -131,7 +124,6 @@ describe('formulas', () => {
     expect(suspicionTimeoutMs(3, nodes, 1000) / 3).toBe(ms);
   });
 
-  // TestSuspicion_remainingSuspicionTime
   // Go: TestSuspicion_remainingSuspicionTime
   it.each([
     { confirmations: 0, elapsedMs: 0, remainingMs: 30_000 },
@@ -148,7 +140,6 @@ describe('formulas', () => {
     },
   );
 
-  // TestAwareness
   // Go: TestAwareness
   it('keep local health between 0 and 7, and scale by one more than that', () => {
     const awareness = new Awareness(8);
@@ -163,7 +154,6 @@ describe('formulas', () => {
 });
 
 describe('random choice', () => {
-  // TestKRandomNodes, Test_kRandomMembers
   // Go: Test_kRandomMembers, TestKRandomNodes
   it('of 3 from 90, of which every third qualifies, takes three that qualify, and different ones each time', () => {
     const numbers = Array.from({ length: 90 }, (_, index) => index);
@@ -178,7 +168,6 @@ describe('random choice', () => {
     expect(new Set(sample(numbers.slice(0, 8), 3, random, isFit))).toEqual(new Set([3, 6]));
   });
 
-  // TestRandomOffset, TestRandomOffset_Zero
   // Go: TestRandomOffset, TestRandomOffset_Zero
   it('of a number below 2^31 does not repeat itself in 100 draws, and below 0 gives 0', () => {
     const random = seededRandom(5);

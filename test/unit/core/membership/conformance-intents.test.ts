@@ -29,7 +29,6 @@ function isKept(node: Harness): boolean {
 }
 
 describe('a fresh node', () => {
-  // TestSerfStats, TestCreate_checkBroadcastQueueMetrics
   // Go: TestSerfStats, TestCreate_checkBroadcastQueueMetrics, TestMemberlist_PushPull
   // Differs from TestCreate_checkBroadcastQueueMetrics: The queue's length is not sampled on a
   // timer; `stats()` has it at any time.
@@ -50,7 +49,6 @@ describe('a fresh node', () => {
     });
   });
 
-  // TestCreate, TestSerfProtocolVersion, TestMemberlistProtocolVersion, TestAdvertiseAddr
   // Go: TestSerfProtocolVersion, TestCreate, TestMemberlistProtocolVersion, TestAdvertiseAddr
   it('says which versions it speaks and where it is reached', () => {
     const advertise = { ip: '127.0.0.77', port: 9000 };
@@ -66,7 +64,6 @@ describe('a fresh node', () => {
     });
   });
 
-  // TestSerf_NumNodes, TestSerf_LocalMember
   // Go: TestSerf_NumNodes, TestSerf_LocalMember
   it('counts itself, then each node that joins, and shows new tags at once', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
@@ -80,7 +77,6 @@ describe('a fresh node', () => {
 });
 
 describe('the recent intents', () => {
-  // TestRecentIntent
   // Go: TestRecentIntent
   it('accept only newer intents, and forget old ones', () => {
     const intents = new RecentIntents();
@@ -103,7 +99,6 @@ describe('the recent intents', () => {
     expect(times()).toEqual([undefined, undefined, undefined, undefined]);
   });
 
-  // TestSerf_join_pendingIntent, TestSerf_join_pendingIntents
   // Go: TestSerf_join_pendingIntent, TestSerf_join_pendingIntents
   it('decide how a member appears: by the later one of two', () => {
     const node = new Harness();
@@ -115,7 +110,6 @@ describe('the recent intents', () => {
     expect(node.member('two')).toMatchObject({ status: 'leaving', statusTime: 6 });
   });
 
-  // TestSerf_ReapHandler
   // Go: TestSerf_ReapHandler
   it('are forgotten by the reaper when they are old, and kept while they are young', () => {
     const node = new Harness({ recentIntentTimeoutMs: 60_000, reapIntervalMs: 15_000 });
@@ -130,7 +124,6 @@ describe('the recent intents', () => {
 });
 
 describe('an intent about a member whose last one was of time 12', () => {
-  // TestSerf_leaveIntent_oldMessage, TestSerf_joinIntent_oldMessage
   // Go: TestSerf_leaveIntent_oldMessage, TestSerf_joinIntent_oldMessage
   it.each([leave('b', 10), join('b', 10)])(
     'is neither passed on nor kept when it is of time 10: $kind',
@@ -143,7 +136,6 @@ describe('an intent about a member whose last one was of time 12', () => {
     },
   );
 
-  // TestSerf_leaveIntent_newer
   // Go: TestSerf_leaveIntent_newer
   it('makes it leaving at time 14, moves the clock to 15, is passed on and not kept', () => {
     const node = knowing();
@@ -153,7 +145,6 @@ describe('an intent about a member whose last one was of time 12', () => {
     expect(isKept(node)).toBe(false);
   });
 
-  // TestSerf_joinIntent_newer
   // Go: TestSerf_joinIntent_newer
   it('moves its time to 14 and the clock to 15, is passed on and not kept', () => {
     const node = knowing();
@@ -163,7 +154,6 @@ describe('an intent about a member whose last one was of time 12', () => {
     expect(isKept(node)).toBe(false);
   });
 
-  // TestSerf_joinIntent_resetLeaving
   // Go: TestSerf_joinIntent_resetLeaving
   it('takes a leave of time 13 back at time 14, and is passed on', () => {
     const node = knowing();
@@ -176,7 +166,6 @@ describe('an intent about a member whose last one was of time 12', () => {
 });
 
 describe('a member', () => {
-  // TestSerf_update
   // Go: TestSerf_update
   it('that comes back before it is missed, with a new tag and a lower version, is updated', () => {
     const node = new Harness();
@@ -192,7 +181,6 @@ describe('a member', () => {
     });
   });
 
-  // TestSerf_reconnect_sameIP
   // Go: TestSerf_reconnect_sameIP
   it('that failed on the same IP as this node is called on at its own port', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
@@ -204,7 +192,6 @@ describe('a member', () => {
     expect(node.exchanges().map(({ to }) => to)).toEqual([{ ...addressOf('a'), port: 9000 }]);
   });
 
-  // TestSerf_Reap, TestRemoveOldMember
   // Go: TestSerf_Reap, TestRemoveOldMember
   it('that is reaped is gone alone', () => {
     const node = new Harness({ reconnectTimeoutMs: 5000, reapIntervalMs: 1000 });
@@ -234,7 +221,6 @@ describe('the state for a push/pull', () => {
     return decoded.value;
   };
 
-  // TestDelegate_LocalState
   // Go: TestDelegate_LocalState
   it('has the clocks, every member that is there, who left, and all 512 slots of events', () => {
     const node = new Harness();
@@ -264,7 +250,6 @@ describe('the state for a push/pull', () => {
     expect(stateOf(node).statusTimes?.has('b')).toBe(false);
   });
 
-  // TestDelegate_MergeRemoteState
   // Go: TestDelegate_MergeRemoteState, TestMemberlist_UserData
   it('of another leaves intents for members that are unknown: a join of 20, a leave of 16', () => {
     const node = new Harness();
@@ -288,7 +273,6 @@ describe('the state for a push/pull', () => {
 });
 
 describe('the alive filter', () => {
-  // TestMemberlist_Join_Cancel_Passive
   // Go: TestMemberlist_Join_Cancel_Passive
   it('that refuses everybody lets a join succeed that brings nobody', () => {
     const consults = { merge: false, alive: true, timeoutMs: 1000, acceptOnTimeout: false };

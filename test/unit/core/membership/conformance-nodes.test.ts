@@ -41,7 +41,6 @@ function probeFor(node: Harness, ms: number): void {
 }
 
 describe('a suspicion', () => {
-  // TestMemberList_AliveNode_SuspectNode
   // Go: TestMemberList_AliveNode_SuspectNode
   it('that a newer alive message ends causes a state change, which is gossiped', () => {
     const node = settled('b', 'c');
@@ -52,7 +51,6 @@ describe('a suspicion', () => {
     expect(node.engine.stats().nodeQueue).toBe(1);
   });
 
-  // TestMemberList_SuspectNode
   // Go: TestMemberList_SuspectNode
   it('and its timeout each change the state, and each message replaces the last in the broadcast queue', () => {
     // Go's test expects the failure at the timeout itself, without a verification.
@@ -77,7 +75,6 @@ describe('a suspicion', () => {
     expect(node.sentOf('suspect').filter((message) => message.node === 'b')).toEqual([]);
   });
 
-  // TestMemberList_SuspectNode_DoubleSuspect, TestMemberList_SuspectNode_OldSuspect
   // Go: TestMemberList_SuspectNode_DoubleSuspect, TestMemberList_SuspectNode_OldSuspect
   it('repeated, or of an older incarnation, is neither taken nor passed on', () => {
     const node = settled('b', 'c');
@@ -91,7 +88,6 @@ describe('a suspicion', () => {
     expect(node.engine.stats().nodeQueue).toBe(0);
   });
 
-  // TestMemberList_SuspectNode_Refute, TestMemberList_DeadNode_Refute
   // Go: TestMemberList_SuspectNode_Refute, TestMemberList_DeadNode_Refute
   it.each([suspect('a'), dead('a')])(
     'or death of this node queues its own claim to be alive, and worsens local health: $kind',
@@ -107,7 +103,6 @@ describe('a suspicion', () => {
 });
 
 describe('a death', () => {
-  // TestMemberList_DeadNode, TestMemberList_DeadNode_Double
   // Go: TestMemberList_DeadNode, TestMemberList_DeadNode_Double
   it('is gossiped once and changes the state, and a repeat is ignored', () => {
     const node = settled('b', 'c');
@@ -121,7 +116,6 @@ describe('a death', () => {
     expect(node.engine.stats().nodeQueue).toBe(0);
   });
 
-  // TestMemberList_DeadNodeLeft
   // Go: TestMemberList_DeadNodeLeft
   it('in its own name is a leave that is passed on; then the name may return elsewhere', () => {
     const node = settled('b', 'c');
@@ -135,7 +129,6 @@ describe('a death', () => {
     expect(node.facts('member-joined')).toHaveLength(1);
   });
 
-  // TestMemberList_ResetNodes, TestMoveDeadNodes
   // Go: TestMemberList_ResetNodes, TestMoveDeadNodes
   it('is remembered by SWIM as long as gossip goes to the dead; a leave as well', () => {
     const node = new Harness({ gossipToTheDeadMs: 15_000 });
@@ -154,7 +147,6 @@ describe('a death', () => {
 });
 
 describe('a name', () => {
-  // TestMemberlist_conflictDelegate
   // Go: TestMemberlist_conflictDelegate
   it('that another node claims is reported with both addresses', () => {
     const node = settled('b');
@@ -186,7 +178,6 @@ const push = (nodes: readonly NodeEntry[]): PushPull => ({
 });
 
 describe('a remote state', () => {
-  // TestMemberList_MergeState
   // Go: TestMemberList_MergeState
   it('with an ended suspicion, two new ones and a new node has one node join', () => {
     const node = settled('b', 'c', 'd');
@@ -227,7 +218,6 @@ describe('a remote state', () => {
     Serf: ([min, max, current]: Range) => [1, 5, 2, Math.max(0, 5 - max), 5 - min, 5 - current],
   } as const;
 
-  // TestVerifyProtocol
   // Go: TestVerifyProtocol
   it.each(['memberlist', 'Serf'] as const)(
     'is taken only if all speak a version of %s that all understand',
@@ -250,7 +240,6 @@ describe('a remote state', () => {
     },
   );
 
-  // TestMemberlist_Join_protocolVersions, TestMemberlist_Join_Protocol_Compatibility
   // Go: TestMemberlist_Join_protocolVersions, TestMemberlist_Join_Protocol_Compatibility
   it.each([1, 2, 3, 4, 5])('of a node that speaks memberlist %i is taken', (current) => {
     const node = new Harness();
@@ -263,7 +252,6 @@ describe('a remote state', () => {
 });
 
 describe('gossip', () => {
-  // TestMemberlist_Gossip
   // Go: TestMemberlist_Gossip
   it('of all three that are known reaches a peer', () => {
     const node = new Harness();
@@ -275,7 +263,6 @@ describe('gossip', () => {
     expect(new Set(told)).toEqual(new Set(['a', 'b', 'c']));
   });
 
-  // TestMemberlist_GossipToDead
   // Go: TestMemberlist_GossipToDead
   it('goes to who died 20 ms ago, and not to who died 200 ms ago, when 100 ms are the limit', () => {
     const told = (agoMs: number): boolean => {
@@ -292,7 +279,6 @@ describe('gossip', () => {
     expect(told(200)).toBe(false);
   });
 
-  // TestMemberlist_PushPull
   // Go: TestMemberlist_PushPull
   // Differs from TestMemberlist_PushPull: There are no gauges by node state; `stats()` has members,
   // failed and left.

@@ -40,7 +40,6 @@ function pair(...installed: readonly string[]) {
 }
 
 describe('the keys of two members', () => {
-  // TestSerf_InstallKey
   // Go: TestSerf_InstallKey
   it('have a new one on both when it is installed, and the same primary as before', () => {
     const { run, all } = pair(first, third);
@@ -49,7 +48,6 @@ describe('the keys of two members', () => {
     expect(all()).toEqual([expected, expected]);
   });
 
-  // TestSerf_UseKey
   // Go: TestSerf_UseKey
   it('have another primary on both when it is used; one that is not installed is an error', () => {
     const { run, all } = pair(first, second);
@@ -62,7 +60,6 @@ describe('the keys of two members', () => {
     );
   });
 
-  // TestSerf_RemoveKey
   // Go: TestSerf_RemoveKey
   it('are without one on both when it is removed, and removing it again is fine', () => {
     const { run, all } = pair(first, third);
@@ -71,7 +68,6 @@ describe('the keys of two members', () => {
     expect(run('remove', third).errors).toBe(0);
   });
 
-  // TestSerf_ListKeys
   // Go: TestSerf_ListKeys
   it('are listed with how many have each, and one primary', () => {
     const { run, rings } = pair(first, second, third);

@@ -23,7 +23,6 @@ const query = (changes: Partial<Extract<Command, { kind: 'query' }>> = {}): Comm
 });
 
 describe('asking', () => {
-  // TestSerf_Query_sizeLimit, TestSerf_Query_sizeLimitIncreased
   // Go: TestSerf_Query_sizeLimit, TestSerf_Query_sizeLimitIncreased
   it('1,024 bytes is too much, unless the limit is raised to twice that', () => {
     const refused = new Harness();
@@ -35,7 +34,6 @@ describe('asking', () => {
     expect(node.result(id)).toBeUndefined();
   });
 
-  // TestMemberList_Members
   // Go: TestMemberList_Members
   it('expects answers of the alive and the suspected, and of nobody who failed', () => {
     const node = new Harness();
@@ -51,7 +49,6 @@ describe('asking', () => {
     });
   });
 
-  // TestQueryParams_EncodeFilters
   // Go: TestQueryParams_EncodeFilters
   it('sends its filters as they were given, nodes and tags', () => {
     const node = new Harness();
@@ -71,7 +68,6 @@ describe('asking', () => {
 describe('a node called zip, a webserver in east-aws,', () => {
   const tags = new Map([['role', 'webserver'], ['datacenter', 'east-aws']]); // prettier-ignore
 
-  // TestSerf_ShouldProcess
   // Go: TestSerf_ShouldProcess
   it.each([
     { nodes: ['foo', 'bar', 'zip'], tag: { role: '^web', datacenter: 'aws$' }, isMeant: true },
@@ -90,7 +86,6 @@ describe('a node called zip, a webserver in east-aws,', () => {
 });
 
 describe('a query from another', () => {
-  // TestSerf_query_oldMessage
   // Go: TestSerf_query_oldMessage
   it('from before the window of a clock at 1,512 is not passed on', () => {
     const node = new Harness();
@@ -102,7 +97,6 @@ describe('a query from another', () => {
     expect(told(node).map(({ name }) => name)).toEqual(['load']);
   });
 
-  // TestSerf_query_sameClock
   // Go: TestSerf_query_sameClock
   it('with the same time is delivered and forwarded once for each id, with its payload', () => {
     const node = new Harness();
@@ -128,7 +122,6 @@ describe('a user event', () => {
   const event = (time: number, name: string, payload: string) =>
     ({ kind: 'user-event', time, name, payload: bytes(payload), coalesce: false }) as const;
 
-  // TestSerf_userEvent_oldMessage
   // Go: TestSerf_userEvent_oldMessage
   it('from before the window of a clock at 1,512 is not passed on', () => {
     const node = new Harness();
@@ -138,7 +131,6 @@ describe('a user event', () => {
     expect(node.engine.stats().eventQueue).toBe(1);
   });
 
-  // TestSerf_userEvent_sameClock
   // Go: TestSerf_userEvent_sameClock
   it('with the same time is delivered and forwarded for each name and payload', () => {
     const node = new Harness();
@@ -157,7 +149,6 @@ describe('a user event', () => {
     expect(node.engine.stats().eventQueue).toBe(3);
   });
 
-  // TestTransport_Send, TestMemberlist_SendTo
   // Go: TestMemberlist_SendTo, TestTransport_Send
   it('is taken from a packet and from a stream alike', () => {
     const node = new Harness();
@@ -176,14 +167,12 @@ describe('a user event', () => {
 });
 
 describe('a query of the cluster itself', () => {
-  // TestInternalQueryName
   // Go: TestInternalQueryName
   it('has a name that starts with _serf_', () => {
     expect(internalQueries.conflict).toBe('_serf_conflict');
     expect(Object.values(internalQueries).every((name) => name.startsWith('_serf_'))).toBe(true);
   });
 
-  // TestSerfQueries_Ping
   // Go: TestSerfQueries_Ping
   it('that only pings is acknowledged and not delivered', () => {
     const node = new Harness();
@@ -192,7 +181,6 @@ describe('a query of the cluster itself', () => {
     expect(node.sentSerf('query-response').map(({ flags }) => flags)).toEqual([1]);
   });
 
-  // TestSerfQueries_Conflict_SameName
   // Go: TestSerfQueries_Conflict_SameName
   it('about the name of this node is neither answered nor delivered', () => {
     const node = new Harness();
@@ -231,7 +219,6 @@ describe('a query of the cluster itself', () => {
     expect(decoded.value.message).toBe(listed < installed ? text : '');
   });
 
-  // TestSerfQueries_keyListResponseWithCorrectSize
   // Go: TestSerfQueries_keyListResponseWithCorrectSize
   it('has room for 18 keys in 1,024 bytes when it names no primary key', () => {
     const sizeOf = (keys: number, total: number): number => {

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { parseQueryOptions } from '../../../../src/node/messaging/query-options.ts';
 
 describe('the options of a query', () => {
-  // TestDefaultQuery
   // Go: TestDefaultQuery
   it('are, when none is given: everybody, no acks, no relays, and the time of Serf’s formula', async () => {
     expect(await parseQueryOptions({})).toEqual({
@@ -15,7 +14,6 @@ describe('the options of a query', () => {
     });
   });
 
-  // TestQueryParams_EncodeFilters
   // Go: TestQueryParams_EncodeFilters
   it('make one filter of the nodes, then one of each tag', async () => {
     const { filters } = await parseQueryOptions({

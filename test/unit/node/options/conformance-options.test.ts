@@ -13,7 +13,6 @@ const keysOf = (options: NodeOptions) =>
   resolveOptions({ bind: '127.0.0.1:0', ...options }).runtime.keys;
 
 describe('keys', () => {
-  // TestCreate_secretKey
   // Go: TestCreate_secretKey, TestCreate_secretKeyEmpty
   // Differs from TestCreate_secretKeyEmpty: No key at all means no encryption; an empty one is
   // refused.
@@ -26,7 +25,6 @@ describe('keys', () => {
     }
   });
 
-  // TestCreate_secretKeyEmpty, TestCreate_keyringOnly, TestSerfStats
   // Go: TestSerfStats, TestCreate_secretKeyEmpty, TestCreate_keyringOnly
   it('make a node say that it encrypts, and their absence that it does not', async () => {
     const encrypts = async (options: NodeOptions): Promise<boolean> => {
@@ -38,7 +36,6 @@ describe('keys', () => {
     expect(await encrypts({ keys: [new Uint8Array(16)] })).toBe(true);
   });
 
-  // TestCreate_keyringAndSecretKey
   // Go: TestCreate_keyringAndSecretKey
   it('have the one that encrypts first, beside a ring that has another', () => {
     const secret = new Uint8Array(16).fill(1);
@@ -50,7 +47,6 @@ describe('keys', () => {
 describe('an address text', () => {
   const port = 8301;
 
-  // TestUtil_PortFunctions
   // Go: TestUtil_PortFunctions
   it.each([
     ['1.2.3.4', '1.2.3.4', undefined],
@@ -77,7 +73,6 @@ describe('an address text', () => {
     { text: '[2001:db8:a0b:12f0::1]', ip: '2001:db8:a0b:12f0::1', port },
   ];
 
-  // TestMemberList_ResolveAddr
   // Go: TestMemberList_ResolveAddr
   it.each(cases)('$text leads to $ip, port $port, with a name before it too', async (expected) => {
     for (const name of [undefined, 'foo.bar']) {
@@ -91,7 +86,6 @@ describe('an address text', () => {
     }
   });
 
-  // TestMemberList_ResolveAddr
   // Go: TestMemberList_ResolveAddr
   it.each([':80', 'foo.bar/:80', 'localhost:80000', 'foo.bar/localhost:80000', '/127.0.0.1:80'])(
     '%s leads nowhere',
@@ -107,7 +101,6 @@ describe('the networks that are allowed', () => {
   const v4 = ['127.0.0.5', '10.0.0.9', '192.168.1.7'];
   const v6 = ['fe80::38bc:4dff:fe62:b1ae', '::1'];
 
-  // Test_IsValidAddressDefaults
   // Go: Test_IsValidAddressDefaults
   it('are all, if none are named', () => {
     for (const profile of ['lan', 'wan'] as const) {
@@ -118,7 +111,6 @@ describe('the networks that are allowed', () => {
     }
   });
 
-  // Test_IsValidAddressOverride
   // Go: Test_IsValidAddressOverride
   it.each([
     { allow: [], good: [...v4, '::1'], bad: [] },
@@ -135,7 +127,6 @@ describe('the networks that are allowed', () => {
     for (const ip of bad) expect(isIpAllowed(ip, allowed), ip).toBe(false);
   });
 
-  // TestMemberlist_JoinDifferentNetworksMultiMasks
   // Go: TestMemberlist_JoinDifferentNetworksMultiMasks
   // Differs from TestMemberlist_JoinDifferentNetworksMultiMasks: A node that its own list does not
   // allow is refused when it is created.
@@ -146,7 +137,6 @@ describe('the networks that are allowed', () => {
 });
 
 describe('a name', () => {
-  // TestSerf_ValidateNodeName
   // Go: TestSerf_ValidateNodeName
   // Differs from TestSerf_ValidateNodeName: The length is always checked, the letters never, as by
   // default in Serf; an alive or merge delegate can refuse a name.
