@@ -1,8 +1,7 @@
 /** A configuration directory that a Go agent has run for days, run by ours, and by the Go agent again. */
 // @module-tag long
 
-import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
@@ -13,6 +12,7 @@ import { startGoAgent } from '../support/go-agent.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const [first = '', second = ''] = [1, 2].map((byte) => Buffer.alloc(32, byte).toString('base64'));
@@ -99,8 +99,7 @@ async function whatItIs(address: string): Promise<object> {
 describeWithPeers('a directory that is days old', (peer) => {
   it('gives the same result with a Go agent, then a Folkmoot agent, then the Go agent again', async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-directory-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     await mkdir(join(folder, 'conf'));
     const friend = crew.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
     await friend.serf('keys', `-install=${second}`);

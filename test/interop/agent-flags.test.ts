@@ -2,8 +2,7 @@
 // @module-tag long
 
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -15,6 +14,7 @@ import type { ConfigKey } from '../../src/agent/config/config-key.ts';
 import { decodeConfig } from '../../src/agent/config/decode-config.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const run = promisify(execFile);
 
@@ -79,24 +79,20 @@ describeWithPeers('the configuration of the Go agent', (peer) => {
   });
 
   it('has every key that Folkmoot marks as Serf’s, and Folkmoot accepts each unchanged', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-keys-'));
-    try {
-      // The bogus ends each try at once, and Go names every key that it does not know.
-      const file = join(folder, 'keys.json');
-      const all = Object.fromEntries(serfs.map(({ name, kind }) => [name, values[kind]]));
-      await writeFile(file, JSON.stringify({ ...all, bogus: 1 }));
-      const said = await textOf(peer.binary, 'agent', `-config-file=${file}`);
-      const invalid = /has invalid keys: (?<names>.*)/.exec(said)?.groups?.['names']?.split(', ');
-      expect(invalid, said).toContain('bogus');
-      // This key came with Serf 0.10. The version is unknown for an agent from `PATH`.
-      const isOld = !(await readFile(peer.binary, 'latin1')).includes('"validate_node_names"');
-      expect((invalid ?? []).filter((name) => name !== 'bogus' && !newerKeys.has(name))).toEqual(
-        isOld ? ['validate_node_names'] : [],
-      );
-      expect(() => decodeConfig(JSON.stringify(all), file)).not.toThrow();
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
+    using folder = temporaryFolder();
+    // The bogus ends each try at once, and Go names every key that it does not know.
+    const file = join(folder.path, 'keys.json');
+    const all = Object.fromEntries(serfs.map(({ name, kind }) => [name, values[kind]]));
+    await writeFile(file, JSON.stringify({ ...all, bogus: 1 }));
+    const said = await textOf(peer.binary, 'agent', `-config-file=${file}`);
+    const invalid = /has invalid keys: (?<names>.*)/.exec(said)?.groups?.['names']?.split(', ');
+    expect(invalid, said).toContain('bogus');
+    // This key came with Serf 0.10. The version is unknown for an agent from `PATH`.
+    const isOld = !(await readFile(peer.binary, 'latin1')).includes('"validate_node_names"');
+    expect((invalid ?? []).filter((name) => name !== 'bogus' && !newerKeys.has(name))).toEqual(
+      isOld ? ['validate_node_names'] : [],
+    );
+    expect(() => decodeConfig(JSON.stringify(all), file)).not.toThrow();
   });
 
   it('has no key that we do not know', async () => {

@@ -1,8 +1,7 @@
 /** A script with event handlers runs unchanged under a Go agent and ours: both record the same. */
 // @module-tag long
 
-import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
@@ -12,6 +11,7 @@ import type { GoAgent } from '../support/go-agent.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
+import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** Writes down everything that it is told, and answers queries by their names. */
@@ -62,7 +62,7 @@ class Place implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await rm(this.path, { recursive: true, force: true });
+    await removeFolder(this.path);
   }
 }
 
@@ -76,7 +76,7 @@ function sortTags(record: string): string {
 
 /** A Go agent and one of ours with the same handler and tags, and a third that makes things happen. */
 async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unknown>> = {}) {
-  const place = crew.add(new Place(await mkdtemp(join(tmpdir(), 'folkmoot-handlers-'))));
+  const place = crew.add(new Place(makeFolder()));
   await writeFile(place.script, script);
   await chmod(place.script, 0o755);
   const tags = { role: 'web', dc: 'east', 'bad-tag': 'ü =x' };
@@ -172,7 +172,7 @@ describeWithPeers('the same script', (peer) => {
 
   it('is run for the same events by both, whatever filters stand before it, and in their order', async () => {
     await using crew = new Crew();
-    const place = crew.add(new Place(await mkdtemp(join(tmpdir(), 'folkmoot-filters-'))));
+    const place = crew.add(new Place(makeFolder()));
     const file = join(place.path, 'record-');
     const filters = [
       '*',

@@ -4,8 +4,8 @@
 import { createSocket } from 'node:dgram';
 import type { Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
@@ -14,6 +14,7 @@ import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** A server of statsd, which keeps the names that it heard of: their kinds, and an example each. */
@@ -94,8 +95,7 @@ async function ask(address: string): Promise<void> {
 describeWithPeers('the names of metrics', (peer) => {
   it('are those of the Go agent, but for the documented ones', async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-metrics-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     const goServer = crew.add(await new Statsd().open());
     const ourServer = crew.add(await new Statsd().open());
     const encrypt = Buffer.alloc(32, 7).toString('base64');

@@ -1,8 +1,7 @@
 /** A Go agent and a Folkmoot agent keep a list with the same handler, while ten members restart in ten ways. */
 // @module-tag long
 
-import { mkdir, mkdtemp, readFile, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
@@ -18,6 +17,7 @@ import type { OurAgent } from '../support/our-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { openRelay } from '../support/relay.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** Keeps a file with the address and the role of each present member. */
@@ -101,24 +101,23 @@ describeWithPeers('the same handler', (peer) => {
   it.skipIf(!hasLoopbackRange)(
     'ends with the right list under Folkmoot after ten quick restarts',
     async () => {
-      const lists = await mkdtemp(join(tmpdir(), 'folkmoot-lists-'));
-      await using _ = { [Symbol.asyncDispose]: () => rm(lists, { recursive: true }) };
+      using lists = temporaryFolder();
       await using crew = new Crew();
-      for (const name of ['go', 'folkmoot']) await mkdir(join(lists, name));
+      for (const name of ['go', 'folkmoot']) await mkdir(join(lists.path, name));
       const expectList = (agent: string, lines: Record<string, string>): Promise<unknown> =>
         waitFor(
           async () => {
             const read = async (name: string) => [
               name,
-              await readFile(join(lists, agent, name), 'utf8'),
+              await readFile(join(lists.path, agent, name), 'utf8'),
             ];
-            const list = await Promise.all((await readdir(join(lists, agent))).map(read));
+            const list = await Promise.all((await readdir(join(lists.path, agent))).map(read));
             expect(Object.fromEntries(list)).toMatchObject(lines);
             return true;
           },
           { describe: `the handler of ${agent} has the right list`, deadlineMs: 60_000 },
         );
-      const config = { event_handlers: [handler.replace('$LISTS', lists)] };
+      const config = { event_handlers: [handler.replace('$LISTS', lists.path)] };
       const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
       const folkmoot = crew.add(
         await startOurAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),

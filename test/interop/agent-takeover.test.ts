@@ -1,8 +1,7 @@
 /** One directory of an agent — keyring, snapshot, tags file — run by the Go agent, by ours, and by the Go agent again. */
 // @module-tag long
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
@@ -13,6 +12,7 @@ import { startGoAgent } from '../support/go-agent.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import type { Observer } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -21,63 +21,59 @@ const [first = '', second = '', third = ''] = keys;
 
 describeWithPeers('the directory of an agent', (peer) => {
   it('is taken over from a Go agent by a Folkmoot agent, and back', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-takeover-'));
-    try {
-      await using crew = new Crew();
-      const config = {
-        keyring_file: join(folder, 'keyring.json'),
-        snapshot_path: join(folder, 'snapshot'),
-        tags_file: join(folder, 'tags.json'),
-      };
-      await writeFile(config.keyring_file, JSON.stringify([first]));
-      const port = await freePort('127.0.0.1');
-      const friend = crew.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
+    using folder = temporaryFolder();
+    await using crew = new Crew();
+    const config = {
+      keyring_file: join(folder.path, 'keyring.json'),
+      snapshot_path: join(folder.path, 'snapshot'),
+      tags_file: join(folder.path, 'tags.json'),
+    };
+    await writeFile(config.keyring_file, JSON.stringify([first]));
+    const port = await freePort('127.0.0.1');
+    const friend = crew.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
 
-      const go = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
-      await go.join(friend.address);
-      await go.serf('tags', '-set=role=web', '-set=dc=east');
-      await waitFor(() => go.serf('keys', `-install=${second}`), { describe: 'both take a key' });
-      await sees(friend, { role: 'web', dc: 'east' });
-      // It ends without a leave, and writes down what it still has in mind.
-      go.signal('SIGTERM');
-      await waitFor(() => go.hasEnded, { describe: 'the Go agent has ended' });
-      await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
+    const go = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
+    await go.join(friend.address);
+    await go.serf('tags', '-set=role=web', '-set=dc=east');
+    await waitFor(() => go.serf('keys', `-install=${second}`), { describe: 'both take a key' });
+    await sees(friend, { role: 'web', dc: 'east' });
+    // It ends without a leave, and writes down what it still has in mind.
+    go.signal('SIGTERM');
+    await waitFor(() => go.hasEnded, { describe: 'the Go agent has ended' });
+    await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
 
-      // Nobody tells it whom to join: the snapshot does. Nor its tags, nor its keys.
-      const ours = crew.add(await startOurAgent({ name: 'moved', port, config }));
-      await sees(ours, { role: 'web', dc: 'east' });
-      await sees(friend, { role: 'web', dc: 'east' });
-      // A key operation asks everybody by UDP: where a packet is lost it is asked again.
-      const ask = <T>(use: (client: RpcClient) => Promise<T>): Promise<NonNullable<T>> =>
-        waitFor(() => ours.rpc(use), { describe: 'both do as they are told' });
-      const listed = await ask(async (client) => {
-        const { keys: found, responses } = await client.listKeys();
-        return responses === 2 ? found : undefined;
-      });
-      expect([...listed].sort(([a], [b]) => (a < b ? -1 : 1))).toEqual([
-        [first, 2],
-        [second, 2],
-      ]);
-      await ours.rpc((client) => client.updateTags({ role: 'db' }, ['dc']));
-      await ask((client) => client.installKey(third));
-      await ask((client) => client.useKey(third));
-      await ask((client) => client.removeKey(first));
-      await sees(friend, { role: 'db' });
-      expect(JSON.parse(await readFile(config.keyring_file, 'utf8'))).toEqual([third, second]);
-      await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
-      ours.signal('SIGTERM');
-      expect(await ours.exitCode()).toBe(1);
+    // Nobody tells it whom to join: the snapshot does. Nor its tags, nor its keys.
+    const ours = crew.add(await startOurAgent({ name: 'moved', port, config }));
+    await sees(ours, { role: 'web', dc: 'east' });
+    await sees(friend, { role: 'web', dc: 'east' });
+    // A key operation asks everybody by UDP: where a packet is lost it is asked again.
+    const ask = <T>(use: (client: RpcClient) => Promise<T>): Promise<NonNullable<T>> =>
+      waitFor(() => ours.rpc(use), { describe: 'both do as they are told' });
+    const listed = await ask(async (client) => {
+      const { keys: found, responses } = await client.listKeys();
+      return responses === 2 ? found : undefined;
+    });
+    expect([...listed].sort(([a], [b]) => (a < b ? -1 : 1))).toEqual([
+      [first, 2],
+      [second, 2],
+    ]);
+    await ours.rpc((client) => client.updateTags({ role: 'db' }, ['dc']));
+    await ask((client) => client.installKey(third));
+    await ask((client) => client.useKey(third));
+    await ask((client) => client.removeKey(first));
+    await sees(friend, { role: 'db' });
+    expect(JSON.parse(await readFile(config.keyring_file, 'utf8'))).toEqual([third, second]);
+    await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
+    ours.signal('SIGTERM');
+    expect(await ours.exitCode()).toBe(1);
 
-      const again = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
-      await waitFor(() => again.log.includes('Restored 1 tag(s)'));
-      await sees(again, { role: 'db' });
-      await sees(friend, { role: 'db' });
-      await waitFor(async () => /\[2\/2\]/.test(await again.serf('keys', '-list')), {
-        describe: 'both have the keys',
-      });
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
+    const again = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
+    await waitFor(() => again.log.includes('Restored 1 tag(s)'));
+    await sees(again, { role: 'db' });
+    await sees(friend, { role: 'db' });
+    await waitFor(async () => /\[2\/2\]/.test(await again.serf('keys', '-list')), {
+      describe: 'both have the keys',
+    });
   });
 });
 

@@ -3,8 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -14,6 +13,7 @@ import { Container, entryPointOf } from '../support/kubernetes/container.ts';
 import { createNetwork } from '../support/namespaces.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { hasNamespaces } from '../support/peers.ts';
+import { folderUntil } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 interface Service {
@@ -62,8 +62,7 @@ describe.skipIf('reason' in compose)('the Compose file, with docker-compose', ()
     const { agent, log } = servicesWith(secrets);
     const services = [agent, log];
     await using network = await createNetwork(services.length);
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-compose-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = folderUntil(onTestFinished);
     // The hosts file stands in for Docker's DNS.
     const hosts = network.hosts.map(
       ({ ip }, index) => `${ip} ${services[index]?.networks.default.aliases.join(' ')}\n`,

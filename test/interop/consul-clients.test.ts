@@ -3,9 +3,8 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer, request as httpRequest } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import Consul from 'consul';
@@ -17,6 +16,7 @@ import { Crew } from '../support/crew.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const binaryOf = (id: 'consul' | 'prometheus-with-consul'): string => {
@@ -170,14 +170,14 @@ describe.concurrent('who looks on', () => {
   it.skipIf(prometheus === '')(
     'Prometheus finds a service with the same labels, and loses it',
     async () => {
-      const home = await mkdtemp(join(tmpdir(), 'folkmoot-consul-sd-'));
+      using home = temporaryFolder();
       const address = `127.0.0.1:${await freePort('127.0.0.1')}`;
       const shop = { services: ['shop'], tags: ['metrics'], refresh_interval: '1s' };
       const jobs = agents.map((agent) => ({
         job_name: agent,
         consul_sd_configs: [{ ...shop, server: addressOf(agent) }],
       }));
-      const file = join(home, 'prometheus.yml');
+      const file = join(home.path, 'prometheus.yml');
       // JSON is YAML, too.
       await writeFile(file, JSON.stringify({ scrape_configs: jobs }));
       const service = {
@@ -189,7 +189,7 @@ describe.concurrent('who looks on', () => {
         Check: { TTL: '1h', Status: 'passing' },
       };
       for (const agent of agents) await register(agent, service);
-      const flags = [`--storage.tsdb.path=${home}/data`, `--web.listen-address=${address}`];
+      const flags = [`--storage.tsdb.path=${home.path}/data`, `--web.listen-address=${address}`];
       await using _child = new Child({
         command: prometheus,
         args: [`--config.file=${file}`, ...flags],
@@ -232,7 +232,6 @@ describe.concurrent('who looks on', () => {
         await fetch(url, { method: 'PUT' });
       }
       await waitFor(async () => (await found()).size === 0);
-      await rm(home, { recursive: true, force: true });
     },
   );
 

@@ -1,8 +1,6 @@
 /** Folkmoot nodes and agents as clients in the gossip pool of a real Consul server. */
 // @module-tag long
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { createNode } from 'folkmoot';
@@ -15,6 +13,7 @@ import { consulPeer, ConsulServer } from '../support/consul-server.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { freePort } from '../support/ports.ts';
 import { offeringProcess, resolved } from '../support/registry-contract.ts';
+import { folderUntil } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const { status, version, reason } = consulPeer ?? {};
@@ -157,8 +156,7 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
   });
 
   it('keeps the services of a shared node when another of its processes connects', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-pool-'));
-    onTestFinished(() => rm(folder, { recursive: true }));
+    const folder = folderUntil(onTestFinished);
     const bind = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const shared = { bind, sharedSocket: join(folder, 'node.sock') };
     const options = { url: consul.url, token, logger: false } as const;

@@ -3,9 +3,8 @@
 
 import { execFile } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -19,6 +18,7 @@ import { serverProgram } from '../support/peer-records.ts';
 import { hasNamespaces } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { findProgram } from '../support/programs.ts';
+import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const run = promisify(execFile);
@@ -30,7 +30,7 @@ const ports = { dns: 0, web: 0, entry: 0, resolver: 0 };
 
 async function setUp(startAgent: () => Promise<void>): Promise<void> {
   crew = new Crew();
-  home = await mkdtemp(join(tmpdir(), 'folkmoot-dns-'));
+  home = makeFolder();
   for (const name of Object.keys(ports) as (keyof typeof ports)[]) {
     ports[name] = await freePort('127.0.0.1');
   }
@@ -133,7 +133,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
 
   afterAll(async () => {
     await crew[Symbol.asyncDispose]();
-    await rm(home, { recursive: true, force: true });
+    await removeFolder(home);
   });
 
   it('is asked by Node.js', async () => {

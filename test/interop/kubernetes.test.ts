@@ -1,8 +1,7 @@
 /** packaging/kubernetes and the source `provider=k8s`, with a real API server, its controllers and CoreDNS. */
 // @module-tag long
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -12,6 +11,7 @@ import { Cluster, manifests, nodeNames } from '../support/kubernetes/cluster.ts'
 import { apiPort, missingForKubernetes, namespace } from '../support/kubernetes/control-plane.ts';
 import { inNamespace } from '../support/kubernetes/pod.ts';
 import type { Pod } from '../support/kubernetes/pod.ts';
+import { folderUntil } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const lacking = missingForKubernetes.length > 0 ? ` (no ${missingForKubernetes.join(', ')})` : '';
@@ -41,8 +41,7 @@ async function instancesAt(agent: Pod, service: string): Promise<string[]> {
 
 /** Looks up each of the settings with a token of the service account, and returns the addresses or the error. */
 async function lookUp(...settings: Record<string, string>[]): Promise<(string[] | string)[]> {
-  const accountFolder = mkdtempSync(join(tmpdir(), 'folkmoot-account-'));
-  onTestFinished(() => rmSync(accountFolder, { recursive: true }));
+  const accountFolder = folderUntil(onTestFinished);
   const { plane } = cluster;
   const path = `${inNamespace}/serviceaccounts/folkmoot/token`;
   const { token } = (await plane.ask<{ status: { token: string } }>('POST', path, {})).status;

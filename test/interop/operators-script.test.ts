@@ -1,8 +1,7 @@
 /** A shell script as operators write them for `serf`: run unchanged with `folkmoot` in its place, it says the same. */
 // @module-tag long
 
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,6 +12,7 @@ import { Child } from '../support/child.ts';
 import { Crew } from '../support/crew.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 
@@ -43,8 +43,7 @@ echo "the agent ended with $?"
 
 /** What the script says when `serf` is this program. */
 async function say(crew: Crew, command: string): Promise<readonly string[]> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-script-'));
-  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+  const folder = crew.add(temporaryFolder()).path;
   await mkdir(join(folder, 'bin'));
   const serf = `#!/bin/sh\nexec ${command} "$@"\n`;
   await writeFile(join(folder, 'bin', 'serf'), serf, { mode: 0o755 });

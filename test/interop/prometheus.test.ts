@@ -1,9 +1,8 @@
 /** A real Prometheus, set up by the lines of our pages: it scrapes an agent, and finds services by it. */
 // @module-tag long
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../support/child.ts';
@@ -12,6 +11,7 @@ import { startOurAgent } from '../support/our-agent.ts';
 import { linesOf } from '../support/page-lines.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
+import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const program = serverProgram('prometheus');
@@ -43,7 +43,7 @@ const targetsOf = async (job: string): Promise<readonly Target[]> => {
 
 describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
   beforeAll(async () => {
-    home = await mkdtemp(join(tmpdir(), 'folkmoot-prometheus-'));
+    home = makeFolder();
     const server = createServer((_, response) => response.end('orders_total 3\n'));
     web = await freePort('127.0.0.1');
     server.listen(web, '127.0.0.1');
@@ -68,7 +68,7 @@ describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
 
   afterAll(async () => {
     await crew[Symbol.asyncDispose]();
-    await rm(home, { recursive: true, force: true });
+    await removeFolder(home);
   });
 
   it('scrapes an agent, whatever the name of its node', async () => {

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
-import { place } from '../integration/checks/script-place.ts';
 import { Child } from '../support/child.ts';
 import { Crew } from '../support/crew.ts';
 import { releases } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
 import { present, releaseOf } from '../support/releases.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const run = promisify(execFile);
@@ -21,7 +21,7 @@ const earlier = releases.slice(-2).map((id) => releaseOf(id));
 it.runIf(earlier.every(({ isReady }) => isReady))(
   'the programs of three versions find and call each other',
   async () => {
-    await using folder = await place();
+    await using folder = temporaryFolder();
     await using crew = new Crew();
     await symlink(join(present, 'node_modules'), join(folder.path, 'node_modules'));
     const packed = await unpacked(folder.path);

@@ -3,12 +3,13 @@
 // @module-tag cpu
 
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { releases } from '../support/peer-records.ts';
 import { entriesOf, present, releaseOf, typesDeclaredIn } from '../support/releases.ts';
+import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
 
 const run = promisify(execFile);
 const all = releases.map((id) => releaseOf(id));
@@ -86,7 +87,7 @@ async function compile(
   write: (folder: string) => readonly string[],
 ): Promise<string[]> {
   mkdirSync(join(present, '.cache'), { recursive: true });
-  const folder = mkdtempSync(join(present, '.cache', 'types-'));
+  const folder = makeFolder(join(present, '.cache'));
   const paths = Object.entries(entriesOf(root)).map(([subpath, { types }]) => [
     join('folkmoot', subpath),
     [join(root, types)],
@@ -114,6 +115,6 @@ async function compile(
     if (errors) return errors;
     throw error;
   } finally {
-    rmSync(folder, { recursive: true });
+    await removeFolder(folder);
   }
 }

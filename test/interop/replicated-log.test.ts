@@ -1,18 +1,9 @@
 /** examples/replicated-log.mjs as its reader runs it: copied out of the repository, on gossip and on etcd. */
 // @module-tag long
 
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -28,17 +19,17 @@ import { Child } from '../support/child.ts';
 import { Crew } from '../support/crew.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
 import { SteadyRequests } from '../support/steady-requests.ts';
+import { folderUntil } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const source = readFileSync(join(root, 'examples', 'replicated-log.mjs'), 'utf8');
-const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replicated-'));
+const folder = folderUntil(afterAll);
 mkdirSync(join(folder, 'node_modules'));
 symlinkSync(root, join(folder, 'node_modules', 'folkmoot'));
 cpSync(join(root, 'examples', 'replicated-log'), join(folder, 'replicated-log'), {
   recursive: true,
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 describe.concurrent('the replicated log', () => {
   it('loses no request and no record while all its servers are replaced', async () => {

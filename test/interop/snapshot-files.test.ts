@@ -1,8 +1,7 @@
 /** One snapshot file, written by Go agents and by ours in turn: each finds its cluster again from it. */
 // @module-tag long
 
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parseAddress } from '../../src/snapshot/snapshot-line.ts';
@@ -13,6 +12,7 @@ import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent, GoAgentOptions } from '../support/go-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
+import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { joined, replayOptions, replayed } from '../unit/snapshot/world.ts';
@@ -21,7 +21,7 @@ import type { PlainState } from '../unit/snapshot/world.ts';
 describeWithPeers('a snapshot file', (peer) => {
   it('of Folkmoot brings a Go agent back into its cluster, with its clocks', async () => {
     await using crew = new Crew();
-    await using place = await makePlace();
+    await using place = makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
     await write(place.path, [one], { memberTime: 70, eventTime: 80, queryTime: 90 });
     const two = crew.add(await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }));
@@ -33,7 +33,7 @@ describeWithPeers('a snapshot file', (peer) => {
 
   it('of a Go agent gives Folkmoot its members and clocks, while it runs and after it is killed', async () => {
     await using crew = new Crew();
-    await using place = await makePlace();
+    await using place = makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
     const two = crew.add(await startGoAgent(options));
@@ -48,7 +48,7 @@ describeWithPeers('a snapshot file', (peer) => {
 
   it('of a Go agent that left lists no members, unless the node rejoins after a leave', async () => {
     await using crew = new Crew();
-    await using place = await makePlace();
+    await using place = makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
     const two = crew.add(await startGoAgent(options));
@@ -60,7 +60,7 @@ describeWithPeers('a snapshot file', (peer) => {
 
   it('of a Folkmoot node that left makes a Go agent rejoin nobody', async () => {
     await using crew = new Crew();
-    await using place = await makePlace();
+    await using place = makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
     await write(place.path, [one], { memberTime: 70, eventTime: 80, queryTime: 90 }, 'leaves');
     const two = crew.add(await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }));
@@ -71,7 +71,7 @@ describeWithPeers('a snapshot file', (peer) => {
 
   it('of a killed Go agent, continued by Folkmoot, brings the Go agent back', async () => {
     await using crew = new Crew();
-    await using place = await makePlace();
+    await using place = makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
     const two = crew.add(await startGoAgent(options));
@@ -94,11 +94,11 @@ interface Place extends AsyncDisposable {
   readonly path: string;
 }
 
-async function makePlace(): Promise<Place> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-snapshot-'));
+function makePlace(): Place {
+  const folder = makeFolder();
   return {
     path: join(folder, 'serf.snapshot'),
-    [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
+    [Symbol.asyncDispose]: () => removeFolder(folder),
   };
 }
 

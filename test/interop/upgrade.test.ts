@@ -1,8 +1,6 @@
 /** The steps of docs/guides/UPGRADING.md: one agent after the other is replaced by this version, and back. */
 // @module-tag long
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'vitest';
 
@@ -15,6 +13,7 @@ import { peerRecords } from '../support/peer-records.ts';
 import type { Peer } from '../support/peer-records.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
+import { temporaryFolder } from '../support/temporary-folder.ts';
 import { aliveView, allSee } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -34,33 +33,29 @@ describeWithPeers('a cluster of Serf’s agents and of the released version', (p
   it.skipIf(released === undefined)(
     'is upgraded one agent at a time, and taken back; each finds the others by its snapshot',
     async () => {
-      const folder = await mkdtemp(join(tmpdir(), 'folkmoot-upgrade-'));
-      try {
-        await using crew = new Crew();
-        const versions = ['released', 'serf', 'released'] as const;
-        const places: Place[] = [];
-        const agents: (GoAgent | OurAgent)[] = [];
-        for (const version of versions) {
-          const name = `member-${places.length}`;
-          const place = { peer, name, port: await freePort('127.0.0.1') };
-          places.push({ ...place, snapshot: join(folder, name) });
-          const others = agents.slice(0, 1).map(({ address }) => address);
-          agents.push(crew.add(await startAs(version, places.at(-1), others)));
-        }
-        await allSee(agents, aliveView(agents));
+      using folder = temporaryFolder();
+      await using crew = new Crew();
+      const versions = ['released', 'serf', 'released'] as const;
+      const places: Place[] = [];
+      const agents: (GoAgent | OurAgent)[] = [];
+      for (const version of versions) {
+        const name = `member-${places.length}`;
+        const place = { peer, name, port: await freePort('127.0.0.1') };
+        places.push({ ...place, snapshot: join(folder.path, name) });
+        const others = agents.slice(0, 1).map(({ address }) => address);
+        agents.push(crew.add(await startAs(version, places.at(-1), others)));
+      }
+      await allSee(agents, aliveView(agents));
 
-        const toPresent = versions.map(() => 'present' as const);
-        for (const target of [toPresent, versions]) {
-          for (const [index, version] of target.entries()) {
-            const before = agents[index];
-            before?.signal('SIGTERM');
-            await waitFor(() => before?.hasEnded, { describe: `${before?.name} has ended` });
-            agents[index] = crew.add(await startAs(version, places[index]));
-            await allSee(agents, aliveView(agents));
-          }
+      const toPresent = versions.map(() => 'present' as const);
+      for (const target of [toPresent, versions]) {
+        for (const [index, version] of target.entries()) {
+          const before = agents[index];
+          before?.signal('SIGTERM');
+          await waitFor(() => before?.hasEnded, { describe: `${before?.name} has ended` });
+          agents[index] = crew.add(await startAs(version, places[index]));
+          await allSee(agents, aliveView(agents));
         }
-      } finally {
-        await rm(folder, { recursive: true, force: true });
       }
     },
   );

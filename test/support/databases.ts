@@ -1,16 +1,7 @@
 /** Real PostgreSQL and Redis servers on loopback, each in a temporary folder. */
 
 import { execFile } from 'node:child_process';
-import {
-  chownSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chownSync, existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -18,6 +9,7 @@ import { certificates } from './certificates.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
 import { findProgram } from './programs.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -36,7 +28,7 @@ export interface Database extends AsyncDisposable {
 }
 
 export async function startRedis(isTls = false): Promise<Database> {
-  const [port, folder] = [await freePort(ip), mkdtempSync(join(tmpdir(), 'folkmoot-redis-'))];
+  const [port, folder] = [await freePort(ip), makeFolder()];
   const args = ['--bind', ip, '--port', `${isTls ? 0 : port}`, '--dir', folder, '--save', ''];
   if (isTls) {
     writeCertificate(folder);
@@ -54,7 +46,7 @@ export async function startRedis(isTls = false): Promise<Database> {
 
 /** The user `postgres` needs no password. Clients may use TLS. */
 export async function startPostgres(): Promise<Database> {
-  const [port, folder] = [await freePort(ip), mkdtempSync(join(tmpdir(), 'folkmoot-postgres-'))];
+  const [port, folder] = [await freePort(ip), makeFolder()];
   if (nobody !== undefined) chownSync(folder, nobody, nobody);
   const prefix =
     nobody === undefined
@@ -92,7 +84,7 @@ async function started(
   const crash = async (): Promise<void> => {
     child.signal(server.signal);
     await child.ended;
-    rmSync(server.folder, { recursive: true, force: true });
+    await removeFolder(server.folder);
   };
   return { port: server.port, crash, [Symbol.asyncDispose]: crash };
 }

@@ -1,8 +1,5 @@
 /** A real etcd with TLS and access control: one member, on free ports of loopback. `TEST_ETCD` names another program. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { Agent, fetch } from 'undici';
@@ -11,6 +8,7 @@ import { certificates } from './certificates.ts';
 import { Child } from './child.ts';
 import { peerRecords } from './peer-records.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -52,7 +50,7 @@ export class EtcdServer implements AsyncDisposable {
   }
 
   static async start(): Promise<EtcdServer> {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-etcd-'));
+    const folder = makeFolder();
     const etcd = new EtcdServer(await freePort(ip), await freePort(ip), folder);
     await etcd.start();
     return etcd;
@@ -68,7 +66,7 @@ export class EtcdServer implements AsyncDisposable {
 
   /** Starts it with nothing in it, unless `keepData`, and resolves when it has its users. `flags` are further flags. */
   async start({ keepData = false, hasUsers = true, flags = {} } = {}): Promise<void> {
-    if (!keepData) await rm(this.#folder, { recursive: true, force: true });
+    if (!keepData) await removeFolder(this.#folder);
     const client = `https://${ip}:${this.port}`;
     const peer = `http://${ip}:${this.#peerPort}`;
     const child = new Child({
@@ -169,7 +167,7 @@ export class EtcdServer implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill();
     await this.#agent.destroy();
-    await rm(this.#folder, { recursive: true, force: true });
+    await removeFolder(this.#folder);
   }
 
   async addUsers(): Promise<void> {

@@ -1,8 +1,7 @@
 /** Real Go Serf agents, started and driven as an operator would: by flags, config files and `serf`. */
 
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { formatAddress } from 'folkmoot';
@@ -11,6 +10,7 @@ import type { RpcClient } from 'folkmoot/rpc';
 import { Child } from './child.ts';
 import type { Peer } from './peer-records.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import type { Observer, View } from './view.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -57,7 +57,7 @@ export async function launchGoAgent(options: GoAgentOptions): Promise<GoAgent> {
   const ip = options.ip ?? '127.0.0.1';
   const port = options.port ?? (await freePort(ip));
   const rpcPort = await freePort('127.0.0.1');
-  const home = await mkdtemp(join(tmpdir(), 'folkmoot-go-'));
+  const home = makeFolder();
   const agent = new GoAgent(options, { ip, port, rpcPort, home });
   await agent.launch();
   return agent;
@@ -244,7 +244,7 @@ export class GoAgent implements Observer, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#rpc?.[Symbol.asyncDispose]();
     await this.#child?.kill();
-    await rm(this.#place.home, { recursive: true, force: true });
+    await removeFolder(this.#place.home);
   }
 
   async #connected(): Promise<RpcClient> {

@@ -1,12 +1,9 @@
 /** An agent in place of a Consul agent: with HTTP, DNS for `consul`, and a data directory. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { startOurAgent } from './our-agent.ts';
 import type { OurAgent } from './our-agent.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -35,7 +32,7 @@ export async function startHttpAgent({
   config = {},
 }: HttpAgentOptions): Promise<HttpAgent> {
   const [httpPort, dnsPort] = [await freePort(ip), await freePort(ip)];
-  const data = await mkdtemp(join(tmpdir(), 'folkmoot-data-'));
+  const data = makeFolder();
   const flags = [
     `-http-addr=${ip}:${httpPort}`,
     `-dns-addr=${ip}:${dnsPort}`,
@@ -64,7 +61,7 @@ export async function startHttpAgent({
     },
     [Symbol.asyncDispose]: async () => {
       await process[Symbol.asyncDispose]();
-      await rm(data, { recursive: true, force: true });
+      await removeFolder(data);
     },
   };
 }

@@ -1,8 +1,7 @@
 /** The servers and the producer of examples/distributed-log as processes, as its reader would start them. */
 
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -11,6 +10,7 @@ import { parseRecords } from '../../examples/distributed-log/record.ts';
 import type { LogRecord } from '../../examples/distributed-log/record.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -60,7 +60,7 @@ export function runExample(...args: readonly string[]): Child {
 
 /** A place for servers on this machine: their files, and who is there to be joined. */
 export class LogCluster implements AsyncDisposable {
-  readonly home: string = mkdtempSync(join(tmpdir(), 'folkmoot-log-'));
+  readonly home: string = makeFolder();
   readonly #acks: number;
   readonly #moved: string | undefined;
   readonly #servers = new Map<string, LogServer>();
@@ -110,7 +110,7 @@ export class LogCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#children.map((child) => child.kill()));
-    rmSync(this.home, { recursive: true, force: true });
+    await removeFolder(this.home);
   }
 
   #join(): readonly string[] {

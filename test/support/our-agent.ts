@@ -1,7 +1,6 @@
 /** Agents of ours as processes, started and driven as an operator would: by flags, files, signals and RPC. */
 
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -9,6 +8,7 @@ import { connectRpc } from '../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import type { Observer, View } from './view.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -48,7 +48,7 @@ export async function launchOurAgent(options: OurAgentOptions): Promise<OurAgent
   const place = {
     port: options.port ?? (await freePort(ip)),
     rpcPort: await freePort(ip),
-    home: await mkdtemp(join(tmpdir(), 'folkmoot-agent-')),
+    home: makeFolder(),
   };
   // It may run as somebody else.
   await chmod(place.home, 0o755);
@@ -179,7 +179,7 @@ export class OurAgent implements Observer, AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#child?.kill();
-    await rm(this.#home, { recursive: true, force: true });
+    await removeFolder(this.#home);
   }
 
   get #configFile(): string {

@@ -1,8 +1,6 @@
 /** Nodes of ours in processes of their own, so that they can be killed, stopped and blocked. */
 
-import { mkdtemp, rmdir } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { ErrorRecord } from '../../src/model/error.ts';
 import type { Cause } from '../../src/model/fact.ts';
@@ -11,6 +9,7 @@ import type { CloseReason, JoinResult, NodeStats } from '../../src/node/api.ts';
 import type { NodeOptions } from '../../src/node/options/options.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
+import { makeFolder } from './temporary-folder.ts';
 import type { Observer, View } from './view.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -149,7 +148,7 @@ export class OurHost implements AsyncDisposable {
 
   /** Blocks the main thread for at least `ms`, and until `act` is done. */
   async blockDuring(ms: number, act: () => Promise<void>): Promise<void> {
-    const lock = await mkdtemp(join(tmpdir(), 'folkmoot-block-'));
+    const lock = makeFolder();
     const actAndRelease = async (): Promise<void> => {
       try {
         await act();

@@ -1,17 +1,7 @@
 /** examples/partitioned-log.mjs as its reader runs it, copied out of the repository, and a load that checks it. */
 
 import assert from 'node:assert/strict';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -21,6 +11,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
 
 import { Child } from './child.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -30,7 +21,7 @@ const patience = { deadlineMs: 120_000 };
 
 /** Copies the example to a new folder, with `code` as its main file `log.mjs`. Returns the folder. */
 export function installLog(code: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-partitioned-'));
+  const folder = makeFolder();
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(root, join(folder, 'node_modules', 'folkmoot'));
   writeFileSync(join(folder, 'log.mjs'), code);
@@ -120,7 +111,7 @@ export class LogServers implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(Array.from(this.#running.values(), (child) => child.kill()));
-    rmSync(this.#folder, { recursive: true });
+    await removeFolder(this.#folder);
   }
 
   #spawn(NAME: string): void {

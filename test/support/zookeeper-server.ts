@@ -2,10 +2,9 @@
 
 import { createPrivateKey } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
@@ -13,6 +12,7 @@ import { connect as connectTls } from 'node:tls';
 import { certificates } from './certificates.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
+import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -41,7 +41,7 @@ export class ZooKeeperServer implements AsyncDisposable {
   }
 
   static async start(): Promise<ZooKeeperServer> {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-zookeeper-'));
+    const folder = makeFolder();
     const zooKeeper = new ZooKeeperServer(await freePort(ip), await freePort(ip), folder);
     await zooKeeper.start();
     return zooKeeper;
@@ -58,7 +58,7 @@ export class ZooKeeperServer implements AsyncDisposable {
   /** Starts the server, empty unless `keepData` is set, and resolves when it answers on both ports. */
   async start({ keepData = false } = {}): Promise<void> {
     const data = this.dataFolder;
-    if (!keepData) await rm(data, { recursive: true, force: true });
+    if (!keepData) await removeFolder(data);
     const pem = join(this.folder, 'server.pem');
     // ZooKeeper reads keys in PKCS #8 only.
     const key = createPrivateKey(certificates.server.key).export({ type: 'pkcs8', format: 'pem' });
@@ -104,7 +104,7 @@ export class ZooKeeperServer implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill();
-    await rm(this.folder, { recursive: true, force: true });
+    await removeFolder(this.folder);
   }
 }
 

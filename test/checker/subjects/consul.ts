@@ -1,14 +1,12 @@
 /** Consul under the checker: a server with a disk, and a token with no more rights than the manual asks for. */
 
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 
 import { pause } from '../../../bench/harness/pause.ts';
 import { consulPeer, ConsulServer, consulToken } from '../../support/consul-server.ts';
 import { consulWorld } from '../../support/server-worlds.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
@@ -37,7 +35,7 @@ class OperatedConsul implements Operated {
   }
 
   static async open(): Promise<OperatedConsul> {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-consul-'));
+    const folder = makeFolder();
     const flags = [
       '-dev=false',
       '-server',
@@ -78,7 +76,7 @@ class OperatedConsul implements Operated {
   }
 
   async start({ keepData }: { readonly keepData: boolean }): Promise<void> {
-    if (!keepData) await rm(this.dataFolder, { recursive: true, force: true });
+    if (!keepData) await removeFolder(this.dataFolder);
     await this.#consul.start();
     // A backup may be older than the token. Consul refuses a token that it has.
     await (keepData ? this.#consul.put('acl/token', this.#token) : this.#addUser());
@@ -124,7 +122,7 @@ class OperatedConsul implements Operated {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#consul[Symbol.asyncDispose]();
-    await rm(this.dataFolder, { recursive: true, force: true });
+    await removeFolder(this.dataFolder);
   }
 
   async #addUser(): Promise<void> {

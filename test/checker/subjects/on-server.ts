@@ -1,8 +1,7 @@
 /** What Consul, etcd and ZooKeeper have in common: two owners and a reader on one server, and most faults. */
 
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -14,6 +13,7 @@ import { everySecond, startHttpGate } from '../../support/http-gate.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';
 import type { TcpGate } from '../../support/tcp-gate.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { disposing } from '../disposing.ts';
 import type { View } from '../history.ts';
@@ -66,8 +66,7 @@ export class ServerStage<Server extends Operated> implements Stage {
   static async open<S extends Operated>(server: S, witness: Witness): Promise<ServerStage<S>> {
     witness.keep(server);
     witness.watch(() => ({ server: server.child }));
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-backup-'));
-    witness.keep({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = witness.keep(temporaryFolder()).path;
     const stage = new ServerStage(server, witness, folder, witness.keep(await server.world()));
     witness.keep({ [Symbol.asyncDispose]: () => stage.#closeAll() });
     await Promise.all([...owners, reader].map((name) => stage.#start(name)));

@@ -1,8 +1,7 @@
 /** A shared node under the checker: four processes that each offer and read, and one other member that reads. */
 
 import { randomBytes } from 'node:crypto';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,6 +12,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { errorMessage } from '../../../src/model/error-message.ts';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import type { Refusal, View } from '../history.ts';
 import { pauseChild } from '../subject.ts';
@@ -96,7 +96,7 @@ class SharedStage implements Stage {
     };
     const other = witness.keep(await createNode({ ...options, runtime: 'inline', logger: false }));
     witness.read('the other member', await createRegistry(other));
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-shared-'));
+    const folder = makeFolder();
     const stage = witness.keep(
       new SharedStage(witness, other, { folder, key, bind: `${ip}:${await freePort(ip)}` }),
     );
@@ -184,7 +184,7 @@ class SharedStage implements Stage {
     const all = [...this.#processes.values(), ...this.#spares, ...this.#stopping];
     for (const one of all) one.isEnding = true;
     await Promise.all(all.map(({ child }) => child.kill()));
-    await rm(this.#folder, { recursive: true, force: true });
+    await removeFolder(this.#folder);
   }
 
   get #socketFolder(): string {

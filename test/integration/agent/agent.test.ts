@@ -1,8 +1,7 @@
 /** `folkmoot agent` as an operator meets it: start, signals and exit codes, files, joins, reload. */
 // @module-tag long
 
-import { chmod, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -14,18 +13,17 @@ import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 let folder = '';
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'folkmoot-agents-'));
+  folder = makeFolder();
   await chmod(folder, 0o755);
 });
 
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
+afterAll(() => removeFolder(folder));
 
 const statuses = (view: Readonly<Record<string, { readonly status: string }>>) =>
   Object.fromEntries(Object.entries(view).map(([name, { status }]) => [name, status]));

@@ -2,8 +2,7 @@
 // @module-tag long
 
 import { readFileSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -12,6 +11,7 @@ import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 
 interface Place {
   /** A file that only its owner may read. */
@@ -24,7 +24,7 @@ let folder = '';
 let place: Place;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'folkmoot-agents-'));
+  folder = makeFolder();
   await chmod(folder, 0o755);
   place = { secret: join(folder, 'secret.json'), closed: join(folder, 'closed') };
   await writeFile(place.secret, '{}');
@@ -32,9 +32,7 @@ beforeAll(async () => {
   await mkdir(place.closed, 0o555);
 });
 
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
+afterAll(() => removeFolder(folder));
 
 /** Root may read everything. */
 const asNobody =

@@ -2,8 +2,7 @@
 // @module-tag long
 
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -11,6 +10,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { runProgram } from '../../../src/agent/program.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { noHost } from '../../unit/agent/commands/cli.ts';
 
 const run = promisify(execFile);
@@ -40,7 +40,7 @@ const lines = Object.keys(offers);
 let folder = '';
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'folkmoot-completion-'));
+  folder = makeFolder();
   await writeFile(join(folder, 'file.json'), '{}');
   for (const shell of shells) {
     let script = '';
@@ -51,9 +51,7 @@ beforeAll(async () => {
   }
 });
 
-afterAll(async () => {
-  await rm(folder, { recursive: true, force: true });
-});
+afterAll(() => removeFolder(folder));
 
 /** What each shell offers for each line, after a line `## LINE`. */
 const asking: Readonly<Record<Shell, () => readonly string[]>> = {

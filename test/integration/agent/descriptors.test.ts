@@ -1,10 +1,9 @@
 /** An agent that has hardly a descriptor left, or none, whether its clients hold them or its own scripts. */
 // @module-tag long
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import type { ServiceInstance } from 'folkmoot/registry';
@@ -15,6 +14,7 @@ import { Crew } from '../../support/crew.ts';
 import { hasProc, loopbackName } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const descriptorsMax = 64;
@@ -90,39 +90,35 @@ it.runIf(hasProc)(
 
 it('scripts and checks fail while there are no descriptors, the agent does not', async () => {
   await using crew = new Crew();
-  const home = await mkdtemp(join(tmpdir(), 'folkmoot-scripts-'));
-  const goOn = join(home, 'go-on');
-  try {
-    // Scripts outlive their agent: these end with their folder at the latest, also when the test fails.
-    const isOver = `[ -e ${goOn} ] || [ ! -d ${home} ]`;
-    const waits = `[ "$SERF_USER_EVENT" = late ] || until ${isOver}; do sleep 0.2; done`;
-    const { agent, emit, webIs } = await poorAgent(crew, `${waits}; echo handled $SERF_USER_EVENT`);
-    // Each script that runs holds some, and takes those that a failed start has given back.
-    await waitFor(
-      async () => {
-        await emit('early');
-        return /Error invoking script .*EMFILE/.test(agent.text) && (await webIs('critical'));
-      },
-      { describe: 'no script can be started, and the check fails' },
-    );
-    agent.signal('SIGHUP');
-    // If a descriptor was free just then, it works.
-    await agent.says(/Failed to reload configs: .*too many open files|configuration reloaded/);
+  using home = temporaryFolder();
+  const goOn = join(home.path, 'go-on');
+  // Scripts outlive their agent: these end with their folder at the latest, also when the test fails.
+  const isOver = `[ -e ${goOn} ] || [ ! -d ${home.path} ]`;
+  const waits = `[ "$SERF_USER_EVENT" = late ] || until ${isOver}; do sleep 0.2; done`;
+  const { agent, emit, webIs } = await poorAgent(crew, `${waits}; echo handled $SERF_USER_EVENT`);
+  // Each script that runs holds some, and takes those that a failed start has given back.
+  await waitFor(
+    async () => {
+      await emit('early');
+      return /Error invoking script .*EMFILE/.test(agent.text) && (await webIs('critical'));
+    },
+    { describe: 'no script can be started, and the check fails' },
+  );
+  agent.signal('SIGHUP');
+  // If a descriptor was free just then, it works.
+  await agent.says(/Failed to reload configs: .*too many open files|configuration reloaded/);
 
-    await writeFile(goOn, '');
-    await agent.says('handled early');
-    await waitFor(
-      async () => {
-        await emit('late');
-        return agent.text.includes('handled late');
-      },
-      { describe: 'a script runs again' },
-    );
-    await waitFor(() => webIs('passing'), { describe: 'the check passes again' });
-    // Gossip has gone on in the same thread.
-    expect(agent.text).not.toContain('worker thread died');
-    expect((await agent.view())['poor']).toMatchObject({ status: 'alive' });
-  } finally {
-    await rm(home, { recursive: true });
-  }
+  await writeFile(goOn, '');
+  await agent.says('handled early');
+  await waitFor(
+    async () => {
+      await emit('late');
+      return agent.text.includes('handled late');
+    },
+    { describe: 'a script runs again' },
+  );
+  await waitFor(() => webIs('passing'), { describe: 'the check passes again' });
+  // Gossip has gone on in the same thread.
+  expect(agent.text).not.toContain('worker thread died');
+  expect((await agent.view())['poor']).toMatchObject({ status: 'alive' });
 });

@@ -1,8 +1,7 @@
 /** How an agent ends when something is in its way: a slow leave, a lost worker, a name, a metrics server. */
 // @module-tag long
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -13,6 +12,7 @@ import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import { freePort } from '../../support/ports.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** Rounds of gossip are 500 ms apart, and a leave takes some of them, and then a second. */
@@ -57,8 +57,7 @@ describe.concurrent('a leave', () => {
 describe.concurrent('an agent', () => {
   it('whose worker is lost again and again says so, and ends with exit code 1', async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-doom-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     const doom = join(folder, 'doom');
     const preload = new URL('../../support/worker-doom.mjs', import.meta.url).href;
     const agent = crew.add(

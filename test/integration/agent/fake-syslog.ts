@@ -5,11 +5,11 @@ import { join } from 'node:path';
 
 import { onTestFinished } from 'vitest';
 
-import { place } from '../checks/script-place.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 /** An environment in which the machine seems to have syslog, and the command `logger` writes to a file. */
 export async function fakeSyslog() {
-  const folder = await place();
+  const folder = temporaryFolder();
   onTestFinished(async () => folder[Symbol.asyncDispose]());
   const [lines, preload] = [join(folder.path, 'lines'), join(folder.path, 'preload.cjs')];
   await writeFile(join(folder.path, 'logger'), `#!/bin/sh\nexec cat >>'${lines}'\n`, {

@@ -1,13 +1,13 @@
 /** Event handlers for a test, with a temporary directory. */
 
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import type { EventHandlers, EventHandlersOptions } from '../../../src/agent/agent-parts.ts';
 import { openEventHandlers } from '../../../src/agent/handlers/event-handlers.ts';
 import type { HandlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { KeptLog } from '../../unit/agent/handlers/events.ts';
 
 /** Handlers, what they log and count, and a directory in which their scripts write. */
@@ -56,7 +56,7 @@ export class Stage implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.handlers.close();
-    await rm(this.path, { recursive: true, force: true });
+    await removeFolder(this.path);
   }
 }
 
@@ -65,5 +65,5 @@ export async function stage(
   options: Partial<EventHandlersOptions> = {},
   limits: Partial<HandlerLimits> = {},
 ): Promise<Stage> {
-  return new Stage(await mkdtemp(join(tmpdir(), 'folkmoot-handlers-')), specs, options, limits);
+  return new Stage(makeFolder(), specs, options, limits);
 }

@@ -2,9 +2,8 @@
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -15,6 +14,7 @@ import { syslogSystem } from '../../../src/agent/log/syslog.ts';
 import type { SyslogSystem } from '../../../src/agent/log/syslog.ts';
 import { Child } from '../../support/child.ts';
 import { hasPriorityLogger } from '../../support/host.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const options: AgentLogOptions = {
@@ -57,12 +57,12 @@ class Machine implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#server.close();
-    await rm(this.path, { recursive: true, force: true });
+    await removeFolder(this.path);
   }
 }
 
 async function machine(): Promise<Machine> {
-  return new Machine(await mkdtemp(join(tmpdir(), 'folkmoot-syslog-'))).open();
+  return new Machine(makeFolder()).open();
 }
 
 const listener = fileURLToPath(new URL('../../support/syslog-socket.pl', import.meta.url));

@@ -1,8 +1,6 @@
 /** A data folder and a snapshot belong to one node at a time. */
 // @module-tag long
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -13,10 +11,10 @@ import { lockFile } from '../../../src/system/lock-file.ts';
 import { Crew } from '../../support/crew.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import { findProgram } from '../../support/programs.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
-async function pathOf(crew: Crew): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-owner-'));
-  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+function pathOf(crew: Crew): string {
+  const folder = crew.add(temporaryFolder()).path;
   return join(folder, 'state');
 }
 
@@ -26,7 +24,7 @@ describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner',
     ['-snapshot', 'another node uses the snapshot file'],
   ])('is refused the %s of a running agent, and gets it after kill -9', async (flag, text) => {
     await using crew = new Crew();
-    const path = await pathOf(crew);
+    const path = pathOf(crew);
     const flags = ['-registry', `${flag}=${path}`];
     const first = crew.add(await startOurAgent({ flags }));
     const second = crew.add(await launchOurAgent({ flags }));
@@ -41,7 +39,7 @@ describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner',
   it('is refused a snapshot after a compaction too, until the file is closed', async () => {
     await using crew = new Crew();
     const lock = async (descriptor: number) => (await lockFile(descriptor, 0)) === 'locked';
-    const place = { disk: nodeDisk, path: await pathOf(crew), lock };
+    const place = { disk: nodeDisk, path: pathOf(crew), lock };
     const first = await LogFile.open(place, 0o600);
     await first.replace([]);
     await expect(LogFile.open(place, 0o600)).rejects.toThrow(FileTaken);

@@ -1,8 +1,7 @@
 /** An agent whose output cannot be written any more: its log is lost, the agent is not. */
 // @module-tag long
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
@@ -11,6 +10,7 @@ import { Crew } from '../../support/crew.ts';
 import { hasTerminals } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
 
@@ -54,8 +54,7 @@ it.runIf(hasTerminals)(
   'an agent outlives its terminal, and still ends with exit code 0',
   async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-terminal-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     const exitCode = join(folder, 'exit-code');
     // The shell on the terminal is told of its end as well, and has to outlive the agent.
     const line = `trap : HUP; \${*@Q}; echo \\$? >'${exitCode}'`;

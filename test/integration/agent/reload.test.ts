@@ -1,7 +1,6 @@
 /** What SIGHUP changes in a running agent, beyond its tags: the log, services with checks, and nothing by mistake. */
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -9,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/crew.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 async function reload(agent: OurAgent, config: Readonly<Record<string, unknown>>): Promise<void> {
@@ -46,8 +46,7 @@ describe.concurrent('a reload', () => {
 
   it('runs new scripts for the events that come after it', async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-reload-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     const seen = join(folder, 'seen');
     const record = (text: string) => `user=echo ${text} $SERF_USER_EVENT >> ${seen}`;
     const agent = crew.add(await startOurAgent({ config: { event_handlers: [record('old')] } }));
@@ -69,8 +68,7 @@ describe.concurrent('a reload', () => {
 
   it('follows the checks of services, and the scripts that they run', async () => {
     await using crew = new Crew();
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-checks-'));
-    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const folder = crew.add(temporaryFolder()).path;
     const runs = join(folder, 'runs');
     const script = (name: string, exit: number) => ({
       script: ['/bin/sh', '-c', `echo ${name} >> ${runs}; exit ${exit}`],

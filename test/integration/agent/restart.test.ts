@@ -1,8 +1,7 @@
 /** An agent remembers what clients have told it, also when it is killed. */
 // @module-tag long
 
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -13,11 +12,12 @@ import { openRegistry } from '../../../src/registry/create-registry.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgentOptions } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** An agent with an HTTP port. `config` gets a folder for its state. */
 async function start(config: (folder: string) => object, options: OurAgentOptions = {}) {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-data-'));
+  const folder = makeFolder();
   const address = `127.0.0.1:${await freePort('127.0.0.1')}`;
   const all = (more = {}) => ({ http_addr: address, ...config(folder), ...more });
   const agent = await startOurAgent({ name: 'app', ...options, config: all() });
@@ -46,7 +46,7 @@ async function start(config: (folder: string) => object, options: OurAgentOption
     },
     [Symbol.asyncDispose]: async () => {
       await agent[Symbol.asyncDispose]();
-      await rm(folder, { recursive: true });
+      await removeFolder(folder);
     },
   };
 }

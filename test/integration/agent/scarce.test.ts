@@ -6,10 +6,9 @@ import { randomBytes } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { constants, existsSync } from 'node:fs';
-import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { open, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -21,17 +20,12 @@ import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const stuckDisk = fileURLToPath(new URL('../../support/stuck-disk.cjs', import.meta.url));
 const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bash'];
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort('127.0.0.1')}`;
-
-async function folderOf(crew: Crew): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-scarce-'));
-  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
-  return folder;
-}
 
 async function warnings(agent: OurAgent, check: string): Promise<string> {
   const { findings } = (await agent.rpc((rpc) => rpc.ask('folkmoot-doctor', {}))) as Examination;
@@ -42,7 +36,7 @@ async function warnings(agent: OurAgent, check: string): Promise<string> {
 describe.concurrent('an agent', () => {
   it('serves and reports failures while its disk is stuck, and confirms changes only afterwards', async () => {
     await using crew = new Crew();
-    const folder = await folderOf(crew);
+    const folder = crew.add(temporaryFolder()).path;
     const [gate, keyring] = [join(folder, 'gate'), join(folder, 'keyring')];
     const [first, second] = [1, 2].map(() => randomBytes(16).toString('base64'));
     await writeFile(keyring, JSON.stringify([first]));
@@ -94,7 +88,7 @@ describe.concurrent('an agent', () => {
 
   it('ends although nobody reads its log any more', async () => {
     await using crew = new Crew();
-    const pipe = join(await folderOf(crew), 'log');
+    const pipe = join(crew.add(temporaryFolder()).path, 'log');
     execFileSync('mkfifo', [pipe]);
     // The test holds the other end of the pipe, which is full from the start.
     const held = crew.add(await open(pipe, constants.O_RDWR | constants.O_NONBLOCK));

@@ -28,9 +28,9 @@ import { KeptSpans } from '../../support/kept-spans.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { listening } from '../checks/listening.ts';
-import { place } from '../checks/script-place.ts';
 import { fakeSyslog } from './fake-syslog.ts';
 
 /** What has left the process, by the name of its way out. */
@@ -80,7 +80,7 @@ it.each([
 });
 
 async function ofAgent(): Promise<Outputs> {
-  await using folder = await place();
+  await using folder = temporaryFolder();
   await using echo = await listening(
     createServer(({ url, headers }, response) => {
       response
@@ -243,7 +243,7 @@ async function ofAgent(): Promise<Outputs> {
 
 /** A keyring file excludes the keys of `variables`, so it needs an agent of its own. */
 async function ofKeyFiles(): Promise<Outputs> {
-  await using folder = await place();
+  await using folder = temporaryFolder();
   const file = async (name: string, text: string) => {
     await writeFile(join(folder.path, name), text, { mode: 0o600 });
     return join(folder.path, name);
@@ -295,7 +295,7 @@ async function ofKeyFiles(): Promise<Outputs> {
 
 /** A node logs the error of a look-up, and learns nothing else from it but addresses. */
 async function ofKubernetes(): Promise<Outputs> {
-  await using folder = await place();
+  await using folder = temporaryFolder();
   await using api = await listening(
     createTlsServer(certificates.server, ({ headers }, response) => {
       response.writeHead(401).end(JSON.stringify({ message: `echo ${headers.authorization}` }));
@@ -332,7 +332,7 @@ async function publicFiles(folder: string): Promise<string> {
 }
 
 async function ofStores(): Promise<Outputs> {
-  await using folder = await place();
+  await using folder = temporaryFolder();
   await writeFile(join(folder.path, 'token'), marked('file'));
   let plain = '';
   const self = JSON.stringify({ Member: { Addr: ip } });

@@ -2,8 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -12,13 +11,8 @@ import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
-
-async function folderOf(crew: Crew): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-starting-'));
-  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
-  return folder;
-}
 
 /** Resolves as soon as `pkill folkmoot` would find the agent. */
 function named({ pid }: OurAgent): Promise<unknown> {
@@ -45,7 +39,7 @@ describe.concurrent('an agent that is starting', () => {
 
   it('ends on a SIGINT that arrives while it reads its configuration', async () => {
     await using crew = new Crew();
-    const pipe = join(await folderOf(crew), 'config');
+    const pipe = join(crew.add(temporaryFolder()).path, 'config');
     execFileSync('mkfifo', [pipe]);
     const agent = crew.add(await launchOurAgent({ flags: [`-config-file=${pipe}`] }));
     // Opening a pipe for writing waits for its reader.
@@ -59,7 +53,7 @@ describe.concurrent('an agent that is starting', () => {
 
   it('tells systemd that it is ready only when it knows its cluster', async () => {
     await using crew = new Crew();
-    const folder = await folderOf(crew);
+    const folder = crew.add(temporaryFolder()).path;
     const told = join(folder, 'told');
     const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >'${told}'\n`;
     await writeFile(join(folder, 'systemd-notify'), script, { mode: 0o755 });

@@ -13,14 +13,14 @@ import { bootWaitMsMax } from '../../../src/agent/daemon/notify-ready.ts';
 import { Crew } from '../../support/crew.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgentOptions } from '../../support/our-agent.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { place } from '../checks/script-place.ts';
 import { at } from '../node/embedded.ts';
 
 const newKey = (): string => randomBytes(32).toString('base64');
 
 async function underSystemd(crew: Crew, options: OurAgentOptions) {
-  const { path } = crew.add(await place());
+  const { path } = crew.add(temporaryFolder());
   const file = join(path, 'told');
   const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >>'${file}'\n`;
   await writeFile(join(path, 'systemd-notify'), script, { mode: 0o755 });
@@ -67,7 +67,7 @@ describe.concurrent('an agent under systemd', () => {
 
   it('is ready at once if its seed is down, and keeps the socket from all its scripts', async () => {
     await using crew = new Crew();
-    const { path } = crew.add(await place());
+    const { path } = crew.add(temporaryFolder());
     const note = (name: string) => `echo "$NOTIFY_SOCKET." >'${join(path, name)}'`;
     const config = {
       event_handlers: [`member-join=${note('handler')}`],

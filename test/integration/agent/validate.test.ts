@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
 import { present } from '../../support/releases.ts';
-import { place } from '../checks/script-place.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const check = { id: 'health', name: 'health', ttl: '30s' };
 const large = (name: string) => ({ service: { name, tags: ['x'.repeat(600)] } });
@@ -46,7 +46,7 @@ if (process.platform === 'linux') {
 }
 
 it.each(mistakes)('both refuse %s', async (_, files, text) => {
-  await using folder = await place();
+  await using folder = temporaryFolder();
   for (const [at, file] of files.entries())
     await writeFile(join(folder.path, `${at}.json`), JSON.stringify(file));
   const flags = [`-config-dir=${folder.path}`, '-bind=127.0.0.1:0', '-rpc-addr=127.0.0.1:0'];

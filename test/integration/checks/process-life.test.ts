@@ -5,8 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { hasExited } from '../../support/processes.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { pidIn, place } from './script-place.ts';
+import { pidIn } from './script-place.ts';
 
 /** A process in which a check of every kind hangs; its script writes its pid into `pidFile`. */
 function registrarProcess(how: 'leave' | 'close', pidFile: string): Child {
@@ -16,7 +17,7 @@ function registrarProcess(how: 'leave' | 'close', pidFile: string): Child {
 
 describe('a process in which a check of every kind hangs', () => {
   it('exits as soon as nothing else keeps it alive', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const pidFile = join(at.path, 'pid');
     await using child = registrarProcess('leave', pidFile);
     await child.ended;
@@ -27,7 +28,7 @@ describe('a process in which a check of every kind hangs', () => {
   });
 
   it('ends its checks when the registrar is closed, scripts included', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const pidFile = join(at.path, 'pid');
     await using child = registrarProcess('close', pidFile);
     await child.ended;

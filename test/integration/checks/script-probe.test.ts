@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
 import { hasExited } from '../../support/processes.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { pidIn, place } from './script-place.ts';
+import { pidIn } from './script-place.ts';
 
 const never = new AbortController().signal;
 
@@ -36,7 +37,7 @@ describe('a script check', () => {
   });
 
   it('names the real cause when the system blames a missing script', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const path = join(at.path, 'check.sh');
     await writeFile(path, '#!/bin/sh\r\nexit 0\r\n', { mode: 0o755 });
     const outputOf = async (probe: Parameters<typeof runScriptProbe>[0]): Promise<string> =>
@@ -52,7 +53,7 @@ describe('a script check', () => {
   });
 
   it('has its directory, and its variables beside those of the process', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const command = ['sh', '-c', 'pwd -P; echo "$OWN ${PATH:+path}"'];
     const probe = { kind: 'script', command, cwd: at.path, env: { OWN: 'own' } } as const;
     const outcome = await runScriptProbe(probe, never);
@@ -80,7 +81,7 @@ describe('a script check', () => {
   });
 
   it('ends by SIGTERM when it is aborted, with its children and theirs', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const controller = new AbortController();
     const grandchild = join(at.path, 'pid');
     const text = `sh -c 'sleep 1000 & echo $! > ${grandchild}.new; mv ${grandchild}.new ${grandchild}; wait' & wait`;
@@ -93,7 +94,7 @@ describe('a script check', () => {
   });
 
   it('ends by SIGKILL a second later if it ignores that', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const controller = new AbortController();
     const file = join(at.path, 'pid');
     const text = `trap '' TERM; echo $$ > ${file}.new; mv ${file}.new ${file}; while :; do sleep 1000; done`;
@@ -107,7 +108,7 @@ describe('a script check', () => {
   });
 
   it('does not begin when it is aborted already', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const file = join(at.path, 'begun');
     const outcome = await runScriptProbe(script('touch', file), AbortSignal.abort());
     expect(outcome.status).toBe('critical');
@@ -115,7 +116,7 @@ describe('a script check', () => {
   });
 
   it('leaves nothing running behind when it ends by itself', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const file = join(at.path, 'pid');
     // What is left holds the pipes open, so nobody must wait for their end.
     const outcome = await runScriptProbe(shell(`sleep 1000 & echo $! > ${file}; echo ok`), never);
@@ -125,7 +126,7 @@ describe('a script check', () => {
   });
 
   it('is not held up by a process that left its group with the pipes in hand', async () => {
-    await using at = await place();
+    await using at = temporaryFolder();
     const file = join(at.path, 'pid');
     // macOS has no `setsid`.
     const text = `perl -MPOSIX -e 'setsid; exec @ARGV' sh -c 'echo $$ > ${file}.new; mv ${file}.new ${file}; exec sleep 1000' & while [ ! -e ${file} ]; do :; done; echo ok`;

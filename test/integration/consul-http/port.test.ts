@@ -2,12 +2,11 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { writeFile, mkdtemp, rm } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { Agent as HttpAgent, request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 
@@ -18,6 +17,7 @@ import { ConsulHttpServer } from '../../../src/ports/consul-http/consul-http-ser
 import { certificates } from '../../support/certificates.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const { ca, server: own, client: other } = certificates;
@@ -62,20 +62,22 @@ describe('a port with TLS', () => {
   });
 
   it('of an agent reads its files again at SIGHUP', async () => {
-    const home = await mkdtemp(join(tmpdir(), 'folkmoot-tls-'));
+    using home = temporaryFolder();
     const write = async ({ cert, key }: typeof own) => {
-      await writeFile(join(home, 'cert.pem'), cert);
-      await writeFile(join(home, 'key.pem'), key);
+      await writeFile(join(home.path, 'cert.pem'), cert);
+      await writeFile(join(home.path, 'key.pem'), key);
     };
     await write(own);
     const port = await freePort('127.0.0.1');
-    const config = { http_cert_file: join(home, 'cert.pem'), http_key_file: join(home, 'key.pem') };
+    const config = {
+      http_cert_file: join(home.path, 'cert.pem'),
+      http_key_file: join(home.path, 'key.pem'),
+    };
     await using agent = await startOurAgent({ flags: [`-http-addr=127.0.0.1:${port}`], config });
     const { subject } = await askSafely(port);
     await write(other);
     agent.signal('SIGHUP');
     await waitFor(async () => (await askSafely(port, anyName)).subject !== subject);
-    await rm(home, { recursive: true });
   });
 });
 

@@ -1,12 +1,12 @@
 /** Runs the shipped alert rules on recorded series, with `promtool test rules`. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { peerRecords } from '../../support/peer-records.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { scrapeMs } from './recording.ts';
 
 export const promtool = peerRecords.find(({ id }) => id === 'promtool');
@@ -24,13 +24,13 @@ export function judge(
   minutes: number,
   expected: Record<string, object[]>,
 ): string {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
+  using folder = temporaryFolder();
   const promql_expr_test = Object.entries(expected).map(([expr, exp_samples]) => {
     return { expr, eval_time: `${Math.floor(minutes) - 1}m`, exp_samples };
   });
   const interval = `${scrapeMs}ms`;
   const tests = [{ interval, input_series: series, promql_expr_test }];
-  const file = join(folder, 'test.yml');
+  const file = join(folder.path, 'test.yml');
   // YAML includes JSON.
   writeFileSync(
     file,
@@ -39,6 +39,5 @@ export function judge(
   // With Go's default, promtool spends much of its time on collecting garbage.
   const env = { ...process.env, GOGC: '800' };
   const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8', env });
-  rmSync(folder, { recursive: true });
   return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
 }

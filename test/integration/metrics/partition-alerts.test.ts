@@ -2,8 +2,7 @@
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -14,6 +13,7 @@ import { planRestart } from '../../../src/registry/index.ts';
 import { diskCluster } from '../../sim/disk-cluster.ts';
 import type { DiskSetting } from '../../sim/disk-cluster.ts';
 import { peerRecords } from '../../support/peer-records.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const promtool = peerRecords.find(({ id }) => id === 'promtool');
 const rules = fileURLToPath(
@@ -90,17 +90,13 @@ it.skipIf(promtool?.status !== 'ready').each(Object.entries(scenes))(
     const tests = [
       { interval: '1m', input_series: await record(scene), promql_expr_test: [query] },
     ];
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
-    try {
-      const file = join(folder, 'tests.yml');
-      // YAML includes JSON.
-      writeFileSync(file, JSON.stringify({ rule_files: [rules], tests }));
-      const said = execFileSync(promtool?.binary ?? '', ['test', 'rules', file], {
-        encoding: 'utf8',
-      });
-      expect(said).toContain('SUCCESS');
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = temporaryFolder();
+    const file = join(folder.path, 'tests.yml');
+    // YAML includes JSON.
+    writeFileSync(file, JSON.stringify({ rule_files: [rules], tests }));
+    const said = execFileSync(promtool?.binary ?? '', ['test', 'rules', file], {
+      encoding: 'utf8',
+    });
+    expect(said).toContain('SUCCESS');
   },
 );

@@ -2,8 +2,7 @@
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createNode } from 'folkmoot';
@@ -12,6 +11,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 import { metrics } from '../../../src/diagnostics/metrics/table.ts';
 import { peerRecords } from '../../support/peer-records.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const record = peerRecords.find(({ id }) => id === 'promtool');
 const packaging = fileURLToPath(new URL('../../../packaging/prometheus/', import.meta.url));
@@ -60,14 +60,10 @@ describe.skipIf(record?.status !== 'ready')(`promtool ${record?.reason ?? ''}`, 
       record: `panel:${index}`,
       expr: expr.replaceAll('$__rate_interval', '1m').replaceAll('$job', '.*'),
     }));
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-dashboard-'));
-    try {
-      const file = join(folder, 'rules.yml');
-      // YAML includes JSON.
-      writeFileSync(file, JSON.stringify({ groups: [{ name: 'dashboard', rules }] }));
-      expect(promtool(['check', 'rules', file])).toContain(`${rules.length} rules found`);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = temporaryFolder();
+    const file = join(folder.path, 'rules.yml');
+    // YAML includes JSON.
+    writeFileSync(file, JSON.stringify({ groups: [{ name: 'dashboard', rules }] }));
+    expect(promtool(['check', 'rules', file])).toContain(`${rules.length} rules found`);
   });
 });

@@ -2,12 +2,10 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { DataPointType, MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
@@ -23,6 +21,7 @@ import { startServer } from '../../../examples/distributed-log/server.ts';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { valuesIn } from '../../support/metric-lines.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { judge, promtool } from '../metrics/judge.ts';
 
@@ -250,8 +249,7 @@ it.each(['replicated-log', 'partitioned-log'])(
   'the example %s exits when its node fails',
   { tags: 'long' },
   async (example) => {
-    const DATA = mkdtempSync(join(tmpdir(), 'folkmoot-ended-'));
-    onTestFinished(() => rmSync(DATA, { recursive: true }));
+    const DATA = folderUntil(onTestFinished);
     const env = {
       NAME: 'web',
       DATA,
@@ -270,8 +268,7 @@ it.each(['replicated-log', 'partitioned-log'])(
 );
 
 it('the example distributed-log exits when its node fails', { tags: 'long' }, async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'folkmoot-ended-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const directory = folderUntil(onTestFinished);
   using exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
   const server = await startServer({
     name: 'web',

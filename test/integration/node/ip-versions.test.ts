@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 
 import { hasNamespaces } from '../../support/peers.ts';
 import { findProgram } from '../../support/programs.ts';
-import { place } from '../checks/script-place.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const run = promisify(execFile);
 const program = fileURLToPath(new URL('ip-versions-program.mjs', import.meta.url));
@@ -39,7 +39,7 @@ describe.runIf(hasNamespaces).concurrent('gossip, RPC, HTTP and DNS on 0.0.0.0 a
   });
 
   it.runIf(findProgram('cc') !== undefined)('answer if the kernel has no IPv6', async () => {
-    await using folder = await place();
+    await using folder = temporaryFolder();
     const library = join(folder.path, 'no-ipv6.so');
     await run('cc', ['-shared', '-fPIC', '-o', library, noIpv6]);
     expect(await unanswered([addIpv4, `export LD_PRELOAD='${library}'`], [ipv4])).toEqual([]);

@@ -1,14 +1,14 @@
 /** The keyring in the thread: changed at once, on disk before it is reported, and kept over a crash. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import type { KeyOperation } from '../../../src/core/messaging/keyring.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
@@ -28,12 +28,11 @@ describe('the keys of a node in a worker thread', () => {
   });
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'folkmoot-keys-'));
+    folder = folderUntil(onTestFinished);
   });
 
   afterEach(async () => {
     await Promise.all(running.splice(0).map((runtime) => runtime.close()));
-    rmSync(folder, { recursive: true });
   });
 
   async function start(keyringFile?: string) {

@@ -1,14 +1,14 @@
 /** Keys of a whole cluster of ours: rotated under traffic, listed, and honest about who did not do it. */
 // @module-tag long
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { startTraffic } from '../../support/traffic.ts';
 import { aliveView, allSee } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -30,60 +30,56 @@ async function cluster(crew: Crew, ...options: readonly NodeOptions[]) {
 
 describe('a rotation of keys', () => {
   it('under traffic loses no event and no member, and is what a restart begins with', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-rotation-'));
-    try {
-      await using crew = new Crew();
-      const files = [0, 1].map((index) => join(folder, `n${index}.json`)) as [string, string];
-      for (const file of files) writeFileSync(file, JSON.stringify([oldKey]));
-      const [a, b, c] = await cluster(
-        crew,
-        { keyringFile: files[0] },
-        { keyringFile: files[1], runtime: 'inline' },
-        { encryptKey: oldKey },
-      );
-      const heard = [a, b, c].map((node) => {
-        const lines: string[] = [];
-        node.event$.subscribe(({ name, payload }) => lines.push(`${name} ${String(payload)}`));
-        return lines;
-      });
-      const sent: string[] = [];
-      const emit = async (): Promise<void> => {
-        const count = sent.length;
-        const payload = Uint8Array.of(count % 256);
-        await [a, b, c][count % 3]?.emit(`e${count}`, payload);
-        sent.push(`e${count} ${String(payload)}`);
-      };
-      for (const step of [
-        () => a.keys.install(newKey),
-        () => b.keys.use(newKey),
-        () => c.keys.remove(oldKey),
-      ]) {
-        const traffic = startTraffic(20, emit);
-        const report = await step();
-        await traffic.stop();
-        expect(report).toMatchObject({ nodes: 3, responses: 3, errors: 0, silent: [] });
-        await emit();
-        for (const lines of heard) {
-          await waitFor(() => lines.length >= sent.length, {
-            describe: 'every event is heard',
-            deadlineMs: 60_000,
-          });
-          expect([...lines].sort()).toEqual([...sent].sort());
-        }
+    using folder = temporaryFolder();
+    await using crew = new Crew();
+    const files = [0, 1].map((index) => join(folder.path, `n${index}.json`)) as [string, string];
+    for (const file of files) writeFileSync(file, JSON.stringify([oldKey]));
+    const [a, b, c] = await cluster(
+      crew,
+      { keyringFile: files[0] },
+      { keyringFile: files[1], runtime: 'inline' },
+      { encryptKey: oldKey },
+    );
+    const heard = [a, b, c].map((node) => {
+      const lines: string[] = [];
+      node.event$.subscribe(({ name, payload }) => lines.push(`${name} ${String(payload)}`));
+      return lines;
+    });
+    const sent: string[] = [];
+    const emit = async (): Promise<void> => {
+      const count = sent.length;
+      const payload = Uint8Array.of(count % 256);
+      await [a, b, c][count % 3]?.emit(`e${count}`, payload);
+      sent.push(`e${count} ${String(payload)}`);
+    };
+    for (const step of [
+      () => a.keys.install(newKey),
+      () => b.keys.use(newKey),
+      () => c.keys.remove(oldKey),
+    ]) {
+      const traffic = startTraffic(20, emit);
+      const report = await step();
+      await traffic.stop();
+      expect(report).toMatchObject({ nodes: 3, responses: 3, errors: 0, silent: [] });
+      await emit();
+      for (const lines of heard) {
+        await waitFor(() => lines.length >= sent.length, {
+          describe: 'every event is heard',
+          deadlineMs: 60_000,
+        });
+        expect([...lines].sort()).toEqual([...sent].sort());
       }
-      expect(await a.keys.list()).toMatchObject({
-        keys: new Map([[newKey, 3]]),
-        primaryKeys: new Map([[newKey, 3]]),
-        truncated: [],
-      });
-      for (const file of files) expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual([newKey]);
-      for (const node of [a, b, c]) expect((await node.stats()).failed).toBe(0);
-      await a.shutdown();
-      await using again = await embed('n0', { keyringFile: files[0], bind: at(a) });
-      await again.join([at(c)]);
-    } finally {
-      rmSync(folder, { recursive: true });
     }
+    expect(await a.keys.list()).toMatchObject({
+      keys: new Map([[newKey, 3]]),
+      primaryKeys: new Map([[newKey, 3]]),
+      truncated: [],
+    });
+    for (const file of files) expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual([newKey]);
+    for (const node of [a, b, c]) expect((await node.stats()).failed).toBe(0);
+    await a.shutdown();
+    await using again = await embed('n0', { keyringFile: files[0], bind: at(a) });
+    await again.join([at(c)]);
   }); // TestSerf_InstallKey, TestSerf_UseKey, TestSerf_RemoveKey, TestSerf_WriteKeyringFile
 });
 

@@ -1,33 +1,29 @@
 /** Networks with slow DNS servers, several addresses, pulled cables, or only IPv6. */
 // @module-tag long
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { hasNamespaces } from '../../support/peers.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const program = fileURLToPath(new URL('network-program.mjs', import.meta.url));
 
 /** What a story prints. `resolvConf` has further lines for that file. */
 async function tell(story: string, resolvConf = ''): Promise<unknown> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-network-'));
-  try {
-    const file = join(folder, 'resolv.conf');
-    await writeFile(file, `nameserver 127.0.0.1\n${resolvConf}\n`);
-    const script = 'ip link set lo up && mount --bind "$0" /etc/resolv.conf && exec "$@"';
-    const prefix = ['unshare', '--net', '--mount', 'sh', '-c', script, file];
-    await using child = new Child({ prefix, command: process.execPath, args: [program, story] });
-    await waitFor(() => child.hasEnded, { describe: `${story} ends`, deadlineMs: 50_000 });
-    expect(child.process.exitCode, child.text()).toBe(0);
-    return JSON.parse(child.lines.at(-1) ?? '');
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  using folder = temporaryFolder();
+  const file = join(folder.path, 'resolv.conf');
+  await writeFile(file, `nameserver 127.0.0.1\n${resolvConf}\n`);
+  const script = 'ip link set lo up && mount --bind "$0" /etc/resolv.conf && exec "$@"';
+  const prefix = ['unshare', '--net', '--mount', 'sh', '-c', script, file];
+  await using child = new Child({ prefix, command: process.execPath, args: [program, story] });
+  await waitFor(() => child.hasEnded, { describe: `${story} ends`, deadlineMs: 50_000 });
+  expect(child.process.exitCode, child.text()).toBe(0);
+  return JSON.parse(child.lines.at(-1) ?? '');
 }
 
 describe.skipIf(!hasNamespaces)('in a network of its own', { concurrent: true }, () => {

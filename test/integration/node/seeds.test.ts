@@ -1,8 +1,7 @@
 /** Seeds on real sockets: by DNS in a namespace, by commands, and in an agent. */
 // @module-tag long
 
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { metricsText } from 'folkmoot/metrics';
@@ -14,19 +13,15 @@ import { startOurAgent } from '../../support/our-agent.ts';
 import { hasNamespaces } from '../../support/peers.ts';
 import { freePort } from '../../support/ports.ts';
 import { hasExited } from '../../support/processes.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
 const program = fileURLToPath(new URL('seeds-program.mjs', import.meta.url));
 
-async function makeFolder() {
-  const path = await mkdtemp(join(tmpdir(), 'folkmoot-seeds-'));
-  return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
-}
-
 /** What a story prints, once its process has ended by itself. */
 async function tell(story: string): Promise<unknown> {
-  await using folder = await makeFolder();
+  await using folder = temporaryFolder();
   const domains = 'search shop.svc.test svc.test test other.test more.test\noptions ndots:5';
   await writeFile(join(folder.path, 'resolv.conf'), `nameserver 127.0.0.1\n${domains}\n`);
   await writeFile(join(folder.path, 'hosts'), '127.0.0.1 localhost\n127.0.0.2 in-hosts\n');
@@ -103,7 +98,7 @@ describe.concurrent('a command', () => {
   });
 
   it('that hangs is ended with the node, and so is what it has started', async () => {
-    await using folder = await makeFolder();
+    await using folder = temporaryFolder();
     const file = join(folder.path, 'pid');
     const node = await embed('a', { seeds: [`exec=sleep 600 & echo $! > ${file}; wait`] });
     const pid = await waitFor(async () => Number(await readFile(file, 'utf8')));
@@ -139,7 +134,7 @@ describe.concurrent('an agent', () => {
 });
 
 it('three nodes with snapshots that are killed one after the other find each other again', async () => {
-  await using folder = await makeFolder();
+  await using folder = temporaryFolder();
   const ports = [
     await freePort('127.0.0.1'),
     await freePort('127.0.0.1'),

@@ -2,9 +2,8 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -17,6 +16,7 @@ import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { Crew } from '../../support/crew.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed, heard } from './embedded.ts';
 import { listening } from './snapshot-place.ts';
@@ -365,7 +365,7 @@ describe.concurrent('processes that share a node', () => {
 /** Creates the shared settings of one machine's processes, and a second member that watches them. */
 async function startHost(given: NodeOptions = {}) {
   const crew = new Crew();
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-shared-'));
+  const folder = makeFolder();
   const sharedSocket = join(folder, 'node.sock');
   const common = { profile: 'lan', ...given } as const;
   const port = `${await freePort('127.0.0.1')}`;
@@ -402,7 +402,7 @@ async function startHost(given: NodeOptions = {}) {
       }),
     [Symbol.asyncDispose]: async () => {
       await crew[Symbol.asyncDispose]();
-      await rm(folder, { recursive: true, force: true });
+      await removeFolder(folder);
     },
   };
 }

@@ -2,8 +2,6 @@
 
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -11,6 +9,7 @@ import { promisify } from 'node:util';
 import type { FolkmootNode, NodeLogger, NodeOptions } from 'folkmoot';
 
 import { Child } from '../../support/child.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { replayed } from '../../unit/snapshot/world.ts';
 import type { PlainState } from '../../unit/snapshot/world.ts';
@@ -28,17 +27,17 @@ export interface Place extends AsyncDisposable {
 
 /** An empty folder. */
 export async function makePlace(): Promise<Place> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-snapshot-'));
-  return placeIn(folder, () => rm(folder, { recursive: true, force: true }));
+  const folder = makeFolder();
+  return placeIn(folder, () => removeFolder(folder));
 }
 
 /** A file system of so many bytes. Only root may make one. */
 export async function makeSmallDisk(bytes: number): Promise<Place> {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-disk-'));
+  const folder = makeFolder();
   await run('mount', ['-t', 'tmpfs', '-o', `size=${bytes}`, 'tmpfs', folder]);
   return placeIn(folder, async () => {
     await run('umount', ['-l', folder]);
-    await rm(folder, { recursive: true, force: true });
+    await removeFolder(folder);
   });
 }
 

@@ -2,20 +2,12 @@
 // @module-tag long
 
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 import { BuiltDeclarations } from './unnameable-types.ts';
 
@@ -28,7 +20,7 @@ let project: string;
 let installed: string;
 
 beforeAll(() => {
-  project = mkdtempSync(join(tmpdir(), 'folkmoot-declarations-'));
+  project = makeFolder();
   installed = join(project, 'node_modules/folkmoot');
   mkdirSync(installed, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
@@ -46,7 +38,7 @@ beforeAll(() => {
   for (const name of ['rxjs', '@types']) symlinkSync(...places(name));
 }, 120_000);
 
-afterAll(() => rmSync(project, { recursive: true, force: true }));
+afterAll(() => removeFolder(project));
 
 function compile(program: string): { status: number | null; stdout: string } {
   writeFileSync(join(project, 'program.ts'), program);

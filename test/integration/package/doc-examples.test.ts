@@ -1,12 +1,13 @@
 /** The examples in the doc comments, which an editor shows, compile against the built package. */
 
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Declarations } from '../../../scripts/api/declarations.ts';
 import { readSubpaths } from '../../../scripts/api/subpaths.ts';
 import { root } from '../../../scripts/tables/root.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 
 /** An example may use these names, and Folkmoot's exports, without declaring them. */
 const given = `
@@ -25,8 +26,7 @@ const importPaths = new Map(
 
 it('each example in a doc comment compiles', async () => {
   mkdirSync(join(root, '.cache'), { recursive: true });
-  const folder = mkdtempSync(join(root, '.cache', 'examples-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderUntil(onTestFinished, join(root, '.cache'));
   const paths = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' });
   for (const path of paths.filter((one) => one.endsWith('.ts'))) {
     for (const [index, code] of examplesIn(path).entries()) {

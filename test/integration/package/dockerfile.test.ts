@@ -5,13 +5,13 @@
 
 import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { cp, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, realpath, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { describe, expect, it } from 'vitest';
 
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { root, startPackaged } from './packaged-agent.ts';
 
 const instructions = readFileSync(join(root, 'packaging', 'Dockerfile'), 'utf8')
@@ -76,8 +76,8 @@ describe('the Dockerfile', () => {
 
 /** Carries out the first stage in an empty folder, with the packages that are installed here. */
 async function builtStage() {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-image-'));
-  const remove = () => rm(folder, { recursive: true, force: true });
+  const folder = makeFolder();
+  const remove = () => removeFolder(folder);
   const last = instructions.findLastIndex(({ name }) => name === 'FROM');
   try {
     for (const { name, rest } of instructions.slice(0, last)) {

@@ -2,20 +2,21 @@
 // @module-tag long
 
 import { execSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
 // Inside the repository, a program finds the package by its name, as it would after an install.
 const folder = join(root, '.cache', 'guides');
 mkdirSync(folder, { recursive: true });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 const key = Buffer.alloc(32, 7).toString('base64');
 const deadlineMs = 60_000;
@@ -129,7 +130,7 @@ describe.concurrent('the guide', () => {
     for (const address of new Set(script.match(/127\.0\.0\.1:\d+/g))) {
       script = script.replaceAll(address, await freeAddress());
     }
-    const bin = mkdtempSync(join(folder, 'agents-'));
+    const bin = makeFolder(folder);
     const command = `#!/bin/sh\nexec "${process.execPath}" "${root}/dist/agent/main.js" "$@"\n`;
     writeFileSync(join(bin, 'folkmoot'), command, { mode: 0o755 });
     const setUp = `trap 'kill -9 $(jobs -p) 2>/dev/null || true' EXIT; cd "${bin}"; PATH="${bin}:$PATH"`;
@@ -196,7 +197,7 @@ async function freeAddress(): Promise<string> {
 }
 
 function paste(code: string, env: Record<string, string>, ...args: readonly string[]): Child {
-  const file = join(mkdtempSync(join(folder, 'program-')), 'main.mjs');
+  const file = join(makeFolder(folder), 'main.mjs');
   writeFileSync(file, code);
   return new Child({ command: process.execPath, args: [file, ...args], env });
 }

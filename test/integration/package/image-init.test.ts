@@ -3,8 +3,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it, onTestFinished } from 'vitest';
@@ -12,6 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { entryPointOf } from '../../support/kubernetes/container.ts';
 import { findProgram } from '../../support/programs.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const entryPoint = join(root, 'packaging', ...entryPointOf('folkmoot:'));
@@ -25,8 +25,7 @@ it('the image installs the init that its entry point runs', () => {
 });
 
 it.skipIf(!canRun)('the init of the image reaps the orphans of scripts', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-init-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const folder = folderUntil(onTestFinished);
   await symlink(process.execPath, join(folder, 'folkmoot'));
   // Like an agent, this program waits only for its own child. The orphan keeps its process id until it is reaped.
   const program = `const pid = Number(require('child_process').execSync('sleep 0.1 >/dev/null & echo $!'));

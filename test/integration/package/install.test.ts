@@ -3,9 +3,7 @@
 // @module-tag cpu
 
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -13,6 +11,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
@@ -23,9 +22,9 @@ it(
   "the README's commands install a package that runs its first program",
   { timeout: timeoutMs },
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-install-'));
+    const folder = makeFolder();
     // A disk that discards each freed block at once needs minutes to delete 30,000 files.
-    onTestFinished(() => rm(folder, { recursive: true, force: true }), timeoutMs);
+    onTestFinished(() => removeFolder(folder), timeoutMs);
     const [clone, project] = [join(folder, 'clone'), join(folder, 'hello')];
     const { stdout: files } = await run('git', ['ls-files', '-z'], { cwd: root });
     for (const path of files

@@ -1,7 +1,6 @@
 /** The agent as the files in `packaging` start it, with the places of a test in the place of the system's. */
 
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -9,6 +8,7 @@ import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../../src/ports/rpc/index.ts';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -19,7 +19,7 @@ export async function startPackaged(
   command: readonly string[],
   main = script,
 ): Promise<PackagedAgent> {
-  const state = await mkdtemp(join(tmpdir(), 'folkmoot-packaged-'));
+  const state = makeFolder();
   const config = join(state, 'config');
   await cp(join(root, 'packaging', 'config'), config, { recursive: true });
   const ip = '127.0.0.1';
@@ -66,6 +66,6 @@ export class PackagedAgent implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.child.kill();
-    await rm(this.state, { recursive: true, force: true });
+    await removeFolder(this.state);
   }
 }

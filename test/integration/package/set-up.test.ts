@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
 import { findProgram } from '../../support/programs.ts';
-import { place } from '../checks/script-place.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const run = promisify(execFile);
@@ -17,7 +17,7 @@ const run = promisify(execFile);
 it.runIf(findProgram('apt-get') !== undefined)(
   "unpacks a package from the system's own archive, although another source is broken",
   async () => {
-    await using folder = await place();
+    await using folder = temporaryFolder();
     const at = (path: string): string => join(folder.path, path);
     const put = async (path: string, text: string): Promise<void> => {
       await mkdir(dirname(at(path)), { recursive: true, mode: 0o755 });

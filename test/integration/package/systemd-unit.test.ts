@@ -3,12 +3,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { root, startPackaged } from './packaged-agent.ts';
 
@@ -74,19 +74,15 @@ describe('the systemd unit', () => {
 
   // Where there is no systemd, what is in the unit is what the other tests read.
   it.skipIf(!hasAnalyze)('is one that systemd takes, with little that it may do', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-unit-'));
-    try {
-      const unit = join(folder, 'folkmoot.service');
-      // The command need not be installed here.
-      await writeFile(unit, text.replace('ExecStart=folkmoot', 'ExecStart=/bin/sh'));
-      const verified = analyze(['verify', '--man=no', unit]);
-      expect(verified).toEqual({ status: 0, said: '' });
-      const threshold = `--threshold=${exposureMax * 10}`;
-      const secured = analyze(['security', '--offline=true', threshold, '--no-pager', unit]);
-      expect(secured.status, secured.said).toBe(0);
-    } finally {
-      await rm(folder, { recursive: true });
-    }
+    using folder = temporaryFolder();
+    const unit = join(folder.path, 'folkmoot.service');
+    // The command need not be installed here.
+    await writeFile(unit, text.replace('ExecStart=folkmoot', 'ExecStart=/bin/sh'));
+    const verified = analyze(['verify', '--man=no', unit]);
+    expect(verified).toEqual({ status: 0, said: '' });
+    const threshold = `--threshold=${exposureMax * 10}`;
+    const secured = analyze(['security', '--offline=true', threshold, '--no-pager', unit]);
+    expect(secured.status, secured.said).toBe(0);
   });
 });
 

@@ -1,12 +1,10 @@
 /** The log example without its registry: servers that are told of each other by hand. */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import { Copies } from '../../../examples/distributed-log/copies.ts';
 import { HttpApi } from '../../../examples/distributed-log/http-api.ts';
@@ -16,17 +14,17 @@ import type { Peer } from '../../../examples/distributed-log/replicator.ts';
 import { Store } from '../../../examples/distributed-log/store.ts';
 import { Followers } from '../../../src/node/follow.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 let home = '';
 const servers = new Set<TestServer>();
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'folkmoot-log-'));
+  home = folderUntil(onTestFinished);
 });
 afterEach(() => {
   for (const server of servers) server.crash();
   servers.clear();
-  rmSync(home, { recursive: true });
 });
 
 describe('servers of the log', () => {

@@ -5,10 +5,10 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { devNull, tmpdir } from 'node:os';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -20,6 +20,7 @@ import { Child } from '../../support/child.ts';
 import { hasLoopbackRange } from '../../support/host.ts';
 import { freePort } from '../../support/ports.ts';
 import { findProgram } from '../../support/programs.ts';
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -45,7 +46,7 @@ async function startCloud() {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-cloud-'));
+  const folder = makeFolder();
   return {
     bind: `127.0.0.1:${port}`,
     endpoint,
@@ -69,7 +70,7 @@ async function startCloud() {
       server.close();
       server.closeAllConnections();
       await member.shutdown();
-      rmSync(folder, { recursive: true });
+      await removeFolder(folder);
     },
   };
 }

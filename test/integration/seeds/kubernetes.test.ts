@@ -1,17 +1,17 @@
 /** The source `provider=k8s` against a mock of the API server, for answers that a real one cannot be made to give. */
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
 import { kubernetesSource } from '../../../src/seeds/kubernetes.ts';
 import { certificates } from '../../support/certificates.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 type Handler = (url: URL, response: ServerResponse) => unknown;
 
@@ -24,7 +24,8 @@ async function startApi(handle: Handler) {
     if (body !== undefined) response.end(JSON.stringify(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const accountFolder = mkdtempSync(join(tmpdir(), 'folkmoot-account-'));
+  const account = temporaryFolder();
+  const accountFolder = account.path;
   const write = (name: string, text: string) => writeFileSync(join(accountFolder, name), text);
   write('token', 'first');
   write('namespace', 'shop');
@@ -49,7 +50,7 @@ async function startApi(handle: Handler) {
     [Symbol.dispose]() {
       server.close();
       server.closeAllConnections();
-      rmSync(accountFolder, { recursive: true });
+      account[Symbol.dispose]();
     },
   };
 }

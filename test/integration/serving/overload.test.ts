@@ -2,20 +2,18 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { freePort } from '../../support/ports.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { cluster } from './busy-cluster.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'folkmoot-busy-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderUntil(afterAll);
 
 /** With this timing, a queue of 2 s is enough to fail both built-in checks. */
 const hasty = {

@@ -1,8 +1,6 @@
 /** Processes that stop at signals: alone, and as workers that share a node and a port. */
 // @module-tag long
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,12 +11,12 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { SteadyRequests } from '../../support/steady-requests.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed, heard } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'folkmoot-workers-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderUntil(afterAll);
 
 describe.concurrent('a process that stops on signals', () => {
   it('cleans up after the stop, and ends although a timer runs, when its slowest node has stopped', async () => {

@@ -1,14 +1,16 @@
 /** A folder with a user's programs, which import the built package by its name. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 export const repository = resolve(import.meta.dirname, '../../..');
 
 export class HostProject implements Disposable {
-  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'folkmoot-host-')));
+  readonly #temporary = temporaryFolder();
+  readonly folder = realpathSync(this.#temporary.path);
 
   constructor(files: Readonly<Record<string, string>>, links: readonly string[] = ['folkmoot']) {
     mkdirSync(this.path('node_modules'));
@@ -51,7 +53,7 @@ export class HostProject implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.folder, { recursive: true });
+    this.#temporary[Symbol.dispose]();
   }
 
   #run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): string {

@@ -3,12 +3,12 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
 
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { modulesUrl } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
@@ -34,8 +34,7 @@ const prologue = `
   const say = (text) => process.stdout.write(text + '\\n');
 `;
 
-const place = mkdtempSync(join(tmpdir(), 'folkmoot-life-'));
-afterAll(() => rmSync(place, { recursive: true }));
+const place = folderUntil(afterAll);
 
 interface Child {
   /** What it had said when it ended, and how it ended: `running` if it had to be killed. */

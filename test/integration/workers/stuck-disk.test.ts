@@ -2,13 +2,12 @@
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
@@ -16,8 +15,8 @@ import { RuntimeRecorder } from '../support/runtime-recorder.ts';
 const entry = new URL('../support/stuck-thread.mjs', import.meta.url);
 
 it('a runtime whose disk does not answer is closed all the same, and its port is free', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-pipe-'));
-  const pipe = join(folder, 'pipe');
+  using folder = temporaryFolder();
+  const pipe = join(folder.path, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const { startWorker } = await builtWorkerHost();
   const options = runtimeOptions({ name: 'a', engine: { tags: new Map([['pipe', pipe]]) } });
@@ -28,5 +27,4 @@ it('a runtime whose disk does not answer is closed all the same, and its port is
   await next.close();
   // Somebody writes: now it can end. Opened for both, which waits for nobody if it has ended already.
   await (await open(pipe, 'r+')).close();
-  rmSync(folder, { recursive: true });
 });

@@ -1,14 +1,11 @@
 /** Two Consul agents and two Folkmoot agents of the same names, which keep their data over a restart. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { Child } from '../child.ts';
 import { consulPeer } from '../consul-server.ts';
 import { startHttpAgent } from '../http-agent.ts';
 import type { Ports } from '../http-agent.ts';
 import { freePort } from '../ports.ts';
+import { makeFolder, removeFolder } from '../temporary-folder.ts';
 import { waitFor } from '../wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -72,7 +69,7 @@ class ConsulAgent implements Restartable {
 
   static async launch(side: Side, lanPorts: readonly [number, number]): Promise<ConsulAgent> {
     const ports = { httpPort: await freePort(ip), dnsPort: await freePort(ip) };
-    const home = await mkdtemp(join(tmpdir(), 'folkmoot-consul-'));
+    const home = makeFolder();
     const role =
       side === 0
         ? ['-server', '-bootstrap', `-server-port=${await freePort(ip)}`, '-serf-wan-port=-1']
@@ -114,7 +111,7 @@ class ConsulAgent implements Restartable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#child.kill();
-    await rm(this.#home, { recursive: true, force: true });
+    await removeFolder(this.#home);
   }
 
   #spawn(): Child {

@@ -4,14 +4,13 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { Dialler } from '../dialler.ts';
 import { createNetwork } from '../namespaces.ts';
 import type { NamespaceHost, Network } from '../namespaces.ts';
+import { makeFolder, removeFolder } from '../temporary-folder.ts';
 import { waitFor } from '../wait-for.ts';
 import { ControlPlane, namespace } from './control-plane.ts';
 import { inNamespace, Pod } from './pod.ts';
@@ -50,7 +49,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Starts a cluster with so many addresses for pods, whose namespace demands the "restricted" pod security. */
   static async start(addresses: number): Promise<Cluster> {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-kubernetes-'));
+    const folder = makeFolder();
     const cluster = new Cluster(await createNetwork(addresses + 1), folder);
     try {
       await cluster.plane.start();
@@ -102,7 +101,7 @@ export class Cluster implements AsyncDisposable {
     await this.#dialler[Symbol.asyncDispose]();
     await this.plane[Symbol.asyncDispose]();
     await this.#network[Symbol.asyncDispose]();
-    await rm(this.#folder, { recursive: true, force: true });
+    await removeFolder(this.#folder);
   }
 
   async #furnish(): Promise<void> {

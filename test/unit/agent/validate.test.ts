@@ -2,17 +2,18 @@
 // @module-tag long
 // @module-tag io
 
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import os, { tmpdir } from 'node:os';
+import os from 'node:os';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { ConfigKey } from '../../../src/agent/config/config-key.ts';
 import { configKeys } from '../../../src/agent/config/config-keys.ts';
 import { ConfigLoader } from '../../../src/agent/daemon/load-config.ts';
 import { runProgram } from '../../../src/agent/program.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { noHost } from './commands/cli.ts';
 import { network } from './config/resolve-stage.ts';
 
@@ -22,11 +23,7 @@ await import('../../../src/agent/validate.ts');
 let folder = '';
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'folkmoot-validate-'));
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
+  folder = folderUntil(onTestFinished);
 });
 
 type Files = Readonly<Record<string, unknown>>;

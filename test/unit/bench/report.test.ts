@@ -2,9 +2,7 @@
 // @module-tag long
 // @module-tag io
 
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 
 import { parseBenchArguments } from '../../../bench/harness/arguments.ts';
@@ -16,6 +14,7 @@ import type { Kind, Scenario } from '../../../bench/harness/scenario.ts';
 import { scenarios } from '../../../bench/scenarios.ts';
 import { median, percentile } from '../../../bench/harness/statistics.ts';
 import { tableOf } from '../../../bench/harness/table.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
 const environment = 'Folkmoot 1, 2 cores';
@@ -82,36 +81,32 @@ it('runs the kinds in turn, and reports medians, ranges, ratios and failed runs'
 it('writes a section for each benchmark that ran, and keeps the others', async () => {
   const [first, second] = scenarios;
   if (first === undefined || second === undefined) throw new Error('there are no scenarios');
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-bench-'));
-  try {
-    const rows = [
-      { caseLabel: 'one', figure: 'RPC ready', samples: { go: [8], ours: [15, 16, 19] } },
-    ];
-    const result = { repeats: 3, rows, failures: [] };
-    const path = await writeDocument(folder, { scenario: first, result, environment });
-    const cases = ['N = 1', 'N = 10'].map((caseLabel, index) => ({
-      caseLabel,
-      figure: 'resident memory',
-      samples: { ours: [8 + index] },
-    }));
-    await writeDocument(folder, {
-      scenario: second,
-      result: { ...result, rows: cases },
-      environment: 'Folkmoot 1, 4 cores',
-    });
-    const both = await readFile(path, 'utf8');
-    expect(both).toContain('| one | RPC ready, ms | 8 | 16 (15–19) | **2** |');
-    expect(both).toContain('| figure | N = 1 | N = 10 |');
-    expect(both).toContain('| resident memory, MB | 8 | 9 |');
-    expect(both.split(environment)).toHaveLength(2);
-    expect(both).toContain('(`idle`, 3 runs, with Folkmoot 1, 4 cores)');
-    await writeDocument(folder, { scenario: first, result, environment });
-    expect(await readFile(path, 'utf8')).toBe(both);
-    await writeDocument(folder, { scenario: first, result, environment: 'Folkmoot 2, 2 cores' });
-    expect(await readFile(path, 'utf8')).toContain('(`start`, 3 runs, with Folkmoot 2)');
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  using folder = temporaryFolder();
+  const rows = [
+    { caseLabel: 'one', figure: 'RPC ready', samples: { go: [8], ours: [15, 16, 19] } },
+  ];
+  const result = { repeats: 3, rows, failures: [] };
+  const path = await writeDocument(folder.path, { scenario: first, result, environment });
+  const cases = ['N = 1', 'N = 10'].map((caseLabel, index) => ({
+    caseLabel,
+    figure: 'resident memory',
+    samples: { ours: [8 + index] },
+  }));
+  await writeDocument(folder.path, {
+    scenario: second,
+    result: { ...result, rows: cases },
+    environment: 'Folkmoot 1, 4 cores',
+  });
+  const both = await readFile(path, 'utf8');
+  expect(both).toContain('| one | RPC ready, ms | 8 | 16 (15–19) | **2** |');
+  expect(both).toContain('| figure | N = 1 | N = 10 |');
+  expect(both).toContain('| resident memory, MB | 8 | 9 |');
+  expect(both.split(environment)).toHaveLength(2);
+  expect(both).toContain('(`idle`, 3 runs, with Folkmoot 1, 4 cores)');
+  await writeDocument(folder.path, { scenario: first, result, environment });
+  expect(await readFile(path, 'utf8')).toBe(both);
+  await writeDocument(folder.path, { scenario: first, result, environment: 'Folkmoot 2, 2 cores' });
+  expect(await readFile(path, 'utf8')).toContain('(`start`, 3 runs, with Folkmoot 2)');
 });
 
 it('parses its arguments, and explains invalid ones', () => {

@@ -1,23 +1,20 @@
 /** The store of the log example: what is written comes back, of each origin a prefix, and nothing twice. */
 // @module-tag io
 
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, truncateSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
 import fc from 'fast-check';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import { lineOf, parseRecords } from '../../../examples/distributed-log/record.ts';
 import type { LogRecord } from '../../../examples/distributed-log/record.ts';
 import { Store } from '../../../examples/distributed-log/store.ts';
+import { folderUntil, makeFolder } from '../../support/temporary-folder.ts';
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'folkmoot-log-'));
-});
-afterEach(() => {
-  rmSync(directory, { recursive: true });
+  directory = folderUntil(onTestFinished);
 });
 
 const other = 'log-9.0123456789ab';
@@ -160,7 +157,7 @@ describe('replication, in any order of pages, repeated and from anybody', () => 
     const page = fc.record({ from: fc.nat(20), to: fc.nat(20), reopen: fc.boolean() });
     fc.assert(
       fc.property(fc.array(page, { maxLength: 30 }), (pages) => {
-        const home = mkdtempSync(join(directory, 'p-'));
+        const home = makeFolder(directory);
         let store = new Store(home, 'log-1');
         let length = 0;
         for (const { from, to, reopen } of pages) {

@@ -2,10 +2,11 @@
 // @module-tag io
 
 import * as fs from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 
 const load = (file: string): Promise<unknown> =>
   import(new URL(`../../../examples/partitioned-log/${file}`, import.meta.url).href);
@@ -26,14 +27,14 @@ const { encode, recordsOf } = (await load('record.mjs')) as {
 const released = '92d6c551\t"k"\t"z"\t"first"\n85aa1d20\t"k"\t"y"\t"sec\\tond"\n';
 
 async function openFile(disk: object = fs) {
-  const folder = await fs.mkdtemp(join(tmpdir(), 'folkmoot-log-'));
+  const folder = makeFolder();
   const path = join(folder, '0.log');
   const faults: string[] = [];
   await fs.writeFile(path, released);
   const file = new PartitionFile(disk, path, 0, ({ message }: Error) =>
     faults.push(message.split(':')[0]!),
   );
-  onTestFinished(() => file.remove().then(() => fs.rm(folder, { recursive: true })));
+  onTestFinished(() => file.remove().then(() => removeFolder(folder)));
   await file.append(encode({ key: 'k', id: 'a', body: 'third', time: 1 }));
   const read = async () =>
     recordsOf(await Readable.from(file.lines()).toArray()).map(({ body }) => body);

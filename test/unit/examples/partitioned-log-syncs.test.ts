@@ -2,10 +2,11 @@
 // @module-tag io
 
 import * as fs from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
+
+import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 
 interface File {
   append(bytes: Buffer): Promise<void>;
@@ -31,14 +32,14 @@ const linesOf = (ids: string) =>
 /** In `ab+c`, the file has the records a and b at the start, and c is appended. `scans` counts from then on. */
 async function copyOf(text: string) {
   const [stored = '', appended = ''] = text.split('+');
-  const folder = await fs.mkdtemp(join(tmpdir(), 'folkmoot-log-'));
+  const folder = makeFolder();
   const path = join(folder, '0.log');
   const open = (opened: string, flags: string) => {
     if (opened === path && flags === 'r') copy.scans += 1;
     return fs.open(opened, flags);
   };
   const copy = { path, scans: 0, file: new PartitionFile({ ...fs, open }, path, 0, () => {}) };
-  onTestFinished(() => copy.file.remove().then(() => fs.rm(folder, { recursive: true })));
+  onTestFinished(() => copy.file.remove().then(() => removeFolder(folder)));
   await fs.writeFile(path, linesOf(stored));
   await copy.file.append(linesOf(appended));
   copy.scans = 0;

@@ -1,14 +1,13 @@
 /** Go's tests of a node that starts from its snapshot, with nodes on a network in memory. */
 // @module-tag io
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 import { createNode } from '../../../src/node/node.ts';
 import { profiles } from '../../../src/node/options/profiles.ts';
 import { MemoryNetwork } from '../../support/memory-transport.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** As quick as Go's own tests. */
@@ -24,12 +23,8 @@ let folder = '';
 let network = new MemoryNetwork();
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'folkmoot-conformance-'));
+  folder = folderUntil(onTestFinished);
   network = new MemoryNetwork();
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 function start(name: string, ip: string): Promise<FolkmootNode> {

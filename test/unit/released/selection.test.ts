@@ -1,18 +1,17 @@
 /** A released test runs again exactly if it, or something that it uses, has changed. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { changedTests, publicTests } from '../../released/selection.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 
 type Files = Readonly<Record<string, string | undefined>>;
 
 function folderWith(files: Files): string {
-  const root = mkdtempSync(join(tmpdir(), 'folkmoot-selection-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = folderUntil(onTestFinished);
   for (const [file, text] of Object.entries(files)) {
     if (text === undefined) continue;
     mkdirSync(dirname(join(root, file)), { recursive: true });

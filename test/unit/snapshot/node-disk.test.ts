@@ -5,22 +5,20 @@ import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/snapshot-file.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { addresses, at, failed, joined, replayed, replayOptions } from './world.ts';
 
@@ -28,12 +26,8 @@ let folder = '';
 let now = 0;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'folkmoot-snapshot-'));
+  folder = folderUntil(onTestFinished);
   now = 1_000;
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 describe('a snapshot file on a real disk', () => {

@@ -1,27 +1,18 @@
 // @module-tag io
 
 import { execFileSync } from 'node:child_process';
-import {
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { replaceFile } from '../../../src/system/replace-file.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 
 it.each(['pipe', 'link'])('what is no file is not replaced, by the name "%s"', async (name) => {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replace-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderUntil(onTestFinished);
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);
   symlinkSync(pipe, join(folder, 'link'));
@@ -68,8 +59,7 @@ it.each([
   // A process that is killed cannot clean up either.
   { fault: 'nothing works any more', lasts: true },
 ])('the file is whole and the caller knows which it is, wherever $fault', async ({ lasts }) => {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replace-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = folderUntil(onTestFinished);
   const path = join(folder, 'file');
   writeFileSync(path, 'old');
   const { made } = await replaceOnBadDisk(path, () => false);

@@ -1,16 +1,15 @@
 /** Scripts as Windows saves them, and such as name an interpreter that is not there. */
 // @module-tag io
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, expect, it } from 'vitest';
 
 import { scriptFault } from '../../../src/system/script-fault.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'folkmoot-scripts-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderUntil(afterAll);
 const path = join(folder, 'joined.sh');
 
 it.each([

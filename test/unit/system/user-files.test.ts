@@ -4,9 +4,8 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
@@ -17,9 +16,9 @@ import { parseTls } from '../../../src/registry/options/tls-input.ts';
 import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
 import { decodeText, loadTextFile, readTextFile } from '../../../src/system/read-text.ts';
 import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/storage/keyring-file.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'folkmoot-user-files-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderUntil(afterAll);
 const path = join(folder, 'saved.json');
 
 const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');

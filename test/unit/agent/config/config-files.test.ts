@@ -1,11 +1,10 @@
 /** Files and directories of configuration, as they are found on the disk. */
 // @module-tag io
 
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import {
   configFileBytesMax,
@@ -13,15 +12,12 @@ import {
   overlookedFiles,
   readConfigFiles,
 } from '../../../../src/agent/config/config-files.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 let folder = '';
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'folkmoot-config-'));
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
+beforeEach(() => {
+  folder = folderUntil(onTestFinished);
 });
 
 const put = async (name: string, values: unknown): Promise<string> => {

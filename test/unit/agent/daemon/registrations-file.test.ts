@@ -5,7 +5,6 @@ import {
   appendFileSync,
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -13,15 +12,15 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import {
   RegistrationsFile,
   registrationsFileBytesMax,
 } from '../../../../src/agent/daemon/registrations-file.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 /** As release 0.3.0 writes it. */
 const version1 =
@@ -39,12 +38,8 @@ let path = '';
 
 beforeEach(() => {
   vi.clearAllMocks();
-  folder = mkdtempSync(join(tmpdir(), 'folkmoot-data-'));
+  folder = folderUntil(onTestFinished);
   path = join(folder, 'registrations');
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 const open = (at = path) => RegistrationsFile.open({ path: at, dataDirOrigin: '-data-dir' }, log);

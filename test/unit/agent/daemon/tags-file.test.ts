@@ -1,28 +1,24 @@
 /** The tags file on the disk: what a Go agent wrote, and what it is left. */
 // @module-tag io
 
-import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import {
   loadTagsFile,
   saveTagsFile,
   tagsFileBytesMax,
 } from '../../../../src/agent/daemon/tags-file.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 let folder = '';
 let path = '';
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'folkmoot-tags-'));
+beforeEach(() => {
+  folder = folderUntil(onTestFinished);
   path = join(folder, 'tags.json');
-});
-
-afterEach(async () => {
-  await rm(folder, { recursive: true, force: true });
 });
 
 describe('a tags file', () => {

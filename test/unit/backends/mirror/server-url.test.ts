@@ -1,8 +1,7 @@
 /** What the commands make of a server's URL, and of the variables of its own tool. */
 // @module-tag io
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -11,6 +10,7 @@ import { ServerUrl } from '../../../../src/backends/mirror/server-url.ts';
 import type { Variables } from '../../../../src/backends/mirror/server-url.ts';
 import { servers } from '../../../../src/backends/mirror/servers.ts';
 import { keptWarnings } from '../../../support/kept-log.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 function parse(text: string, environment: Variables): ServerUrl {
   return new ServerUrl(text, servers[text.replace(/:.*/s, '')]!, environment);
@@ -163,8 +163,7 @@ describe.each<[string, (value: string) => Promise<boolean>]>([
 });
 
 it('reads renewed files, and prefers a parameter to a variable', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-url-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const folder = folderUntil(onTestFinished);
   const file = join(folder, 'secret');
   await writeFile(file, '\uFEFFold', 'utf16le');
   const url = parse(`consul://?tls=true&tokenFile=${file}`, {

@@ -4,7 +4,6 @@
 import cluster from 'node:cluster';
 import { get as getByHttp } from 'node:http';
 import { get as getByHttps } from 'node:https';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import Fastify from 'fastify';
@@ -15,6 +14,7 @@ import type { FolkmootError } from '../../../../src/model/error.ts';
 import folkmoot from '../../../../src/clients/fastify/index.ts';
 import type { FolkmootFastifyOptions } from '../../../../src/clients/fastify/index.ts';
 import { FakeRegistry } from '../../../support/fake-registry.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 
@@ -193,7 +193,7 @@ describe('a Fastify server with the plugin', () => {
     const lines: string[] = [];
     const stream = { write: (line: string) => lines.push(line) };
     const server = serverOf(registry, {}, { logger: { level: 'error', stream } });
-    const path = join(tmpdir(), `folkmoot-${process.pid}-${Math.random()}.sock`);
+    const path = join(folderUntil(onTestFinished), 'server.sock');
     await server.listen({ path });
     await expect(server.folkmoot.get('log')?.registered).rejects.toMatchObject({
       code: 'ERR_OPTION',

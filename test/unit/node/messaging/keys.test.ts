@@ -1,7 +1,6 @@
 // @module-tag io
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
@@ -9,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import type { KeyReport } from '../../../../src/core/messaging/keyring.ts';
 import { keyOperationsMax } from '../../../../src/node/messaging/keys.ts';
 import { resolveOptions } from '../../../../src/node/options/options.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { fakeNode, rejection } from '../fake-runtime.ts';
 
 const key = Buffer.alloc(32, 7);
@@ -130,17 +130,13 @@ describe('a key operation', () => {
 
 describe('the keyring file', () => {
   it('says which keys there are, the primary first', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-keys-'));
-    try {
-      const keyringFile = join(folder, 'keyring.json');
-      const other = Buffer.alloc(16, 1);
-      writeFileSync(keyringFile, JSON.stringify([text, other.toString('base64')]));
-      const { runtime } = resolveOptions({ bind: '127.0.0.1:0', keyringFile });
-      expect(runtime.keys).toEqual([Uint8Array.from(key), Uint8Array.from(other)]);
-      expect(runtime.keyringFile).toBe(keyringFile);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    using folder = temporaryFolder();
+    const keyringFile = join(folder.path, 'keyring.json');
+    const other = Buffer.alloc(16, 1);
+    writeFileSync(keyringFile, JSON.stringify([text, other.toString('base64')]));
+    const { runtime } = resolveOptions({ bind: '127.0.0.1:0', keyringFile });
+    expect(runtime.keys).toEqual([Uint8Array.from(key), Uint8Array.from(other)]);
+    expect(runtime.keyringFile).toBe(keyringFile);
   });
 
   it.each([

@@ -1,23 +1,21 @@
 // @module-tag io
 
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect, it, onTestFinished } from 'vitest';
 
 import { MessageSocket } from '../../../../src/workers/sharing/message-socket.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 it('a process gets the last messages of a peer that has ended, even if it writes before it reads', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-messages-'));
+  const folder = folderUntil(onTestFinished);
   const path = join(folder, 'socket');
   const server = createServer().listen(path);
   onTestFinished(() => {
     server.close();
-    rmSync(folder, { recursive: true, force: true });
   });
   const socket = connect(path);
   const [[peerSocket]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);

@@ -5,17 +5,14 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { keysBeingSaved } from '../../../../src/core/messaging/keyring.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { Keyring } from '../../../../src/wire/keyring.ts';
@@ -26,6 +23,7 @@ import {
   saveKeyringFile,
 } from '../../../../src/workers/storage/keyring-file.ts';
 import { KeyringWriter } from '../../../../src/workers/storage/keyring-writer.ts';
+import { folderUntil } from '../../../support/temporary-folder.ts';
 
 const vector = new URL('../../../vectors/keyring/after-install-use-remove.json', import.meta.url);
 
@@ -33,12 +31,8 @@ let folder = '';
 let path = '';
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'folkmoot-keyring-'));
+  folder = folderUntil(onTestFinished);
   path = join(folder, 'keyring.json');
-});
-
-afterEach(() => {
-  rmSync(folder, { recursive: true });
 });
 
 describe('loading a keyring file', () => {
