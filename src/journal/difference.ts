@@ -7,9 +7,10 @@ import { sameAddress } from '../model/address.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Cause, Fact, NodeDescription } from '../model/fact.ts';
+import { sameTags } from '../model/member.ts';
 import type { Member, MemberState, NodeState } from '../model/member.ts';
 import { isLive, lifecycleStateOf } from '../model/status-change.ts';
-import { sameDescription, sameTags } from './same-member.ts';
+import { sameDescription } from './same-member.ts';
 
 /**
  * Returns the shortest sequence of facts that turns `known` into `members`. All these facts have the

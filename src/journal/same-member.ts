@@ -2,7 +2,8 @@
 
 import { sameAddress } from '../model/address.ts';
 import { sameBytes } from '../model/bytes.ts';
-import type { Member, Tags, Versions } from '../model/member.ts';
+import { sameTags } from '../model/member.ts';
+import type { Member, Versions } from '../model/member.ts';
 
 /** Whether two records have the same content. */
 export function sameMember(a: Member, b: Member): boolean {
@@ -27,13 +28,6 @@ export function sameDescription(a: Member, b: Member): boolean {
     sameTags(a.tags, b.tags) &&
     sameVersions(a.versions, b.versions)
   );
-}
-
-/** Whether two sets of tags have the same keys and values, in any order. */
-export function sameTags(a: Tags, b: Tags): boolean {
-  if (a.size !== b.size) return false;
-  for (const [key, value] of a) if (b.get(key) !== value) return false;
-  return true;
 }
 
 function sameVersions(a: Versions, b: Versions): boolean {

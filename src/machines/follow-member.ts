@@ -1,19 +1,12 @@
 /** An XState machine that mirrors one member of a running node. Users can invoke or spawn it in their machines. */
 
 import { assign, enqueueActions, fromCallback, raise, setup } from 'xstate';
-import type { Subscribable } from 'xstate';
 import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
+import type { FollowedNode } from './followed-node.ts';
 import { restored, withRestoredContext } from './restored.ts';
 import { storedMember } from './stored-member.ts';
-
-/** The parts of a node that `followMember` needs. The result of `createNode` has all of them. */
-export interface FollowedNode {
-  readonly members: ReadonlyMap<string, Member>;
-  readonly status$: Subscribable<StatusChange>;
-  readonly member$: Subscribable<{ readonly kind: string; readonly members: readonly Member[] }>;
-}
 
 /** The context of the actor that `followMember` returns. */
 export interface FollowedMemberContext {

@@ -16,8 +16,15 @@ export type {
   FollowedMemberContext,
   FollowedMemberEmitted,
   FollowedMemberEvent,
-  FollowedNode,
 } from './follow-member.ts';
+export { followMembers } from './follow-members.ts';
+export type {
+  MembersEvent,
+  MembersLogic,
+  MemberStateEvent,
+  MemberTagsEvent,
+} from './follow-members.ts';
+export type { FollowedNode } from './followed-node.ts';
 export { freezeMachine, freezeMembersMin, thawsAt } from './freeze-machine.ts';
 export type {
   FreezeContext,

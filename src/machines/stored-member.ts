@@ -11,13 +11,23 @@ export function storedMember(stored: Member): Member {
   if (typeof meta !== 'string') return stored;
   const member: Member = {
     ...stored,
-    tags: withJson(new Map<string, string>(Object.entries(tags)), tags),
+    tags: withJson(new Map<string, string>(Object.entries(tags)), () => tags),
     meta: Uint8Array.from(atob(meta), (character) => character.charCodeAt(0)),
   };
-  return withJson(member, stored);
+  return withJson(member, function () {
+    return { ...this, meta };
+  });
+}
+
+/** Copies a member with some changes. A spread would lose its `toJSON`. */
+export function changedMember(member: Member, changes: Partial<Member>): Member {
+  return Object.defineProperties({} as Member, {
+    ...Object.getOwnPropertyDescriptors(member),
+    ...Object.getOwnPropertyDescriptors(changes),
+  });
 }
 
 /** Lets a value be stored again, in the form in which it was read. */
-function withJson<T extends object>(value: T, json: object): T {
-  return Object.defineProperty(value, 'toJSON', { value: () => json });
+function withJson<T extends object>(value: T, toJSON: (this: T) => object): T {
+  return Object.defineProperty(value, 'toJSON', { value: toJSON });
 }

@@ -64,3 +64,10 @@ export function memberStatus(node: NodeState, member: MemberState): MemberStatus
       return member satisfies never;
   }
 }
+
+/** Whether two sets of tags have the same keys and values, in any order. */
+export function sameTags(a: Tags, b: Tags): boolean {
+  if (a.size !== b.size) return false;
+  for (const [key, value] of a) if (b.get(key) !== value) return false;
+  return true;
+}

@@ -1,8 +1,8 @@
 /** Coalesces member events: reports the net effect of a burst on each member, and groups the events by kind. */
 
-import { sameTags } from '../journal/same-member.ts';
 import { sameAddress } from '../model/address.ts';
 import { BoundedMap } from '../model/bounded-map.ts';
+import { sameTags } from '../model/member.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { MemberEvent } from './member-events.ts';
 
