@@ -75,8 +75,8 @@ export default stressScenario({
   },
   run: ({ seconds, only }) =>
     withFleet('released', (released) =>
-      withFleet('ours', async (ours) => {
-        const fleets = [released, ours];
+      withFleet('folkmoot', async (current) => {
+        const fleets = [released, current];
         const rows: string[][] = [];
         const losses: string[] = [];
         const faults: string[] = [];

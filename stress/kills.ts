@@ -1,5 +1,5 @@
 /**
- * A cluster of Go agents and ours whose members are killed with SIGKILL and started again, all the time and
+ * A cluster of Go agents and Folkmoot agents whose members are killed with SIGKILL and started again, all the time and
  * in no order: by joining somebody, or by what their snapshot remembers. Afterwards all have to see the same:
  * everybody who lives, everybody who does not, and nobody else. Some are never touched; nobody may ever see
  * one of these failed.
@@ -105,7 +105,7 @@ class Member implements Seer {
   static async launch(place: number, folder: string, profile: 'lan' | 'local'): Promise<Member> {
     const peer = newestPeer();
     if (peer === undefined) throw new Error('There is no Go agent: npm run setup says why.');
-    const kind = place % 2 === 0 ? 'go' : 'ours';
+    const kind = place % 2 === 0 ? 'go' : 'folkmoot';
     const name = `${kind}-${place}`;
     const flags = [`-snapshot=${join(folder, name)}`];
     return new Member(await launch({ kind, peer, name, profile, flags }));

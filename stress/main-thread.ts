@@ -1,5 +1,5 @@
 /**
- * Processes with a node of ours in them, among Go agents, whose main thread does nothing but compute, make
+ * Processes with a Folkmoot node in them, among Go agents, whose main thread does nothing but compute, make
  * garbage or dump its heap; and one that is stopped as a whole, again and again, for less time than a suspicion
  * lasts. Who of the others suspects them, and who says that they have failed?
  */

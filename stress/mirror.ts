@@ -11,8 +11,8 @@ import type { Registry } from '../src/registry/api.ts';
 import { Child } from '../test/support/child.ts';
 import { consulPeer, ConsulServer, consulToken as token } from '../test/support/consul-server.ts';
 import { Crew } from '../test/support/crew.ts';
-import { startOurAgent } from '../test/support/our-agent.ts';
-import type { OurAgent } from '../test/support/our-agent.ts';
+import { startFolkmootAgent } from '../test/support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../test/support/folkmoot-agent.ts';
 import { TcpGate } from '../test/support/tcp-gate.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
@@ -85,7 +85,7 @@ class World {
   readonly names: readonly string[];
   readonly #crew: Crew;
   readonly #consul: ConsulServer;
-  readonly #agent: OurAgent;
+  readonly #agent: FolkmootAgent;
   readonly #gates: { readonly consul: TcpGate; readonly agent: TcpGate };
   /** It has services on Consul, and reads there what the cluster has. */
   readonly #program: Registry;
@@ -96,7 +96,7 @@ class World {
   private constructor(
     crew: Crew,
     names: readonly string[],
-    parts: { consul: ConsulServer; agent: OurAgent; program: Registry },
+    parts: { consul: ConsulServer; agent: FolkmootAgent; program: Registry },
     gates: { consul: TcpGate; agent: TcpGate },
   ) {
     this.#crew = crew;
@@ -112,7 +112,7 @@ class World {
     const declared = names.map((service, index) => ({ service, port: 1_000 + index }));
     const consul = crew.add(await ConsulServer.start());
     const agent = crew.add(
-      await startOurAgent({ name: 'a', logLevel: 'file', config: { services: declared } }),
+      await startFolkmootAgent({ name: 'a', logLevel: 'file', config: { services: declared } }),
     );
     const program = crew.add(await connectConsul({ url: consul.url, token, logger: false }));
     for (const [index, service] of names.entries()) {

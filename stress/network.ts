@@ -49,7 +49,7 @@ export default stressScenario({
     seconds: 60,
     /** `loss/doubled/delay`: two shares, and milliseconds; several with commas. */
     weathers: '0.05/0.05/50,0.2/0.1/100,0.3/0.2/200',
-    kinds: 'go,ours,mixed',
+    kinds: 'go,folkmoot,mixed',
     seed: 1,
   },
   async run({ nodes, seconds, weathers, kinds, seed }) {
@@ -178,7 +178,7 @@ function table(outcomes: readonly Outcome[]): readonly string[] {
   );
 }
 
-/** What is claimed: all are there afterwards, nothing is heard twice, and ours are wrong no more often than Go's. */
+/** Checks that all members remain, that no event arrives twice, and that Folkmoot errs no more often than Serf. */
 function faults(outcomes: readonly Outcome[]): readonly string[] {
   return outcomes.flatMap((outcome) => {
     const { kind, weather, falseFailures, missing } = outcome;
@@ -186,7 +186,7 @@ function faults(outcomes: readonly Outcome[]): readonly string[] {
     const said: string[] = [];
     if (!outcome.isWhole) said.push('somebody is missing afterwards');
     if (outcome.repeated > 0) said.push('an event was heard twice');
-    if (kind === 'ours' && go !== undefined) {
+    if (kind === 'folkmoot' && go !== undefined) {
       if (falseFailures > go.falseFailures) said.push("more false failures than Go's");
       if (missing > go.missing) said.push("fewer events heard than with Go's");
     }

@@ -17,7 +17,7 @@ const settleMs = 5_000;
 
 export default stressScenario({
   about: 'events and queries, one after the other: does each get everywhere, and all answers back?',
-  options: { nodes: 30, count: 1_000, kind: 'ours' },
+  options: { nodes: 30, count: 1_000, kind: 'folkmoot' },
   async run({ nodes, count, kind }) {
     const peer = newestPeer();
     if (peer === undefined) throw new Error('There is no Go agent: npm run setup says why.');

@@ -1,5 +1,5 @@
 /**
- * Go agents and nodes of ours on hosts of their own (network namespaces), whose network breaks at random: in
+ * Go agents and Folkmoot nodes on hosts of their own (network namespaces), whose network breaks at random: in
  * two, or some lose their cable. After each time everybody has to see everybody alive again, nobody lost and
  * nobody too many, whether the other side was suspected, failed or forgotten meanwhile.
  */

@@ -2,7 +2,7 @@
  * Some members of a cluster get the processor in bursts only, all of them at once: what Lifeguard calls
  * anomalies (Dadgar, Phillips, Currey: "Lifeguard: Local Health Awareness for More Accurate Failure
  * Detection", section V). Nobody dies, so every failure that anybody tells of is false. The same is done to
- * Go agents and to ours.
+ * Go agents and to Folkmoot.
  */
 
 import { withCluster } from '../bench/agents/cluster.ts';
@@ -38,14 +38,14 @@ const wholeDeadlineMs = 120_000;
 
 export default stressScenario({
   about:
-    'some members get the processor in bursts only: who is falsely failed, with Go and with ours?',
+    'some members get the processor in bursts only: who is falsely failed, with Go and with Folkmoot?',
   options: {
     nodes: 20,
     stressed: 5,
     seconds: 60,
     /** `stopped/running` in milliseconds, several with commas. */
     rhythms: '195/5,2000/250,4000/250,16000/1000',
-    kinds: 'go,ours',
+    kinds: 'go,folkmoot',
     seed: 1,
   },
   async run({ nodes, stressed, seconds, rhythms, kinds, seed }) {
@@ -141,21 +141,25 @@ function table(results: readonly FalseFailures[]): readonly string[] {
   return tableLines(head, rows);
 }
 
-/** What is claimed: no healthy member fails for healthy ones, and ours are wrong no more often than Go's. */
+/** Checks that no healthy member fails for healthy ones, and that Folkmoot errs no more often than Serf. */
 function faults(results: readonly FalseFailures[]): readonly string[] {
-  return results.flatMap((our) => {
-    if (our.kind !== 'ours') return [];
-    const go = results.find(({ kind, rhythm }) => kind === 'go' && rhythm === our.rhythm);
+  return results.flatMap((folkmoot) => {
+    if (folkmoot.kind !== 'folkmoot') return [];
+    const go = results.find(({ kind, rhythm }) => kind === 'go' && rhythm === folkmoot.rhythm);
     const said: string[] = [];
-    if (our.healthyByHealthy > 0) said.push('a healthy member failed for healthy ones');
-    if (our.wholeAfterMs === undefined) said.push('not whole again');
-    if (go !== undefined && our.healthyByStressed > go.healthyByStressed) {
+    if (folkmoot.healthyByHealthy > 0) said.push('a healthy member failed for healthy ones');
+    if (folkmoot.wholeAfterMs === undefined) said.push('not whole again');
+    if (go !== undefined && folkmoot.healthyByStressed > go.healthyByStressed) {
       said.push("stressed members failed more healthy ones than Go's");
     }
-    if (go !== undefined && !our.isDeath && our.stressedByHealthy > go.stressedByHealthy) {
+    if (
+      go !== undefined &&
+      !folkmoot.isDeath &&
+      folkmoot.stressedByHealthy > go.stressedByHealthy
+    ) {
       said.push("more members failed that were only slow than with Go's");
     }
-    return said.map((text) => `BAD ${textOf(our.rhythm)}: ${text}`);
+    return said.map((text) => `BAD ${textOf(folkmoot.rhythm)}: ${text}`);
   });
 }
 

@@ -1,14 +1,14 @@
 /** Runs an agent of Serf or of Folkmoot as a process. Both take the same flags and answer the same RPC client. */
 
 import { launchGoAgent } from '../../test/support/go-agent.ts';
-import { launchOurAgent } from '../../test/support/our-agent.ts';
+import { launchFolkmootAgent } from '../../test/support/folkmoot-agent.ts';
 import type { Child } from '../../test/support/child.ts';
 import type { Peer } from '../../test/support/peer-records.ts';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { pause } from '../harness/pause.ts';
 
-export type AgentKind = 'go' | 'ours';
+export type AgentKind = 'go' | 'folkmoot';
 
 export type Profile = 'lan' | 'local';
 
@@ -48,7 +48,7 @@ export async function launch(options: AgentOptions): Promise<Agent> {
   const started =
     kind === 'go'
       ? await launchGoAgent({ peer, name, profile, flags })
-      : await launchOurAgent({ name, config, flags: [`-profile=${profile}`, ...flags] });
+      : await launchFolkmootAgent({ name, config, flags: [`-profile=${profile}`, ...flags] });
   return {
     kind,
     name,

@@ -107,12 +107,12 @@ export async function withCluster<T>(
 function kindAt(kind: Kind, place: number): AgentKind {
   switch (kind) {
     case 'go':
-    case 'ours':
+    case 'folkmoot':
       return kind;
     case 'floor':
-      return 'ours';
+      return 'folkmoot';
     case 'mixed':
-      return place % 2 === 0 ? 'go' : 'ours';
+      return place % 2 === 0 ? 'go' : 'folkmoot';
     case 'embedded':
     case 'plain':
     case 'hedged':

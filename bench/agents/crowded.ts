@@ -10,7 +10,7 @@ import type { Peer } from '../../test/support/peer-records.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 
 export interface CrowdedOptions {
-  readonly kind: 'go' | 'ours';
+  readonly kind: 'go' | 'folkmoot';
   readonly peer: Peer;
   readonly profile: Profile;
   /** The number of members, including the agent. */

@@ -1,4 +1,4 @@
-/** The clients that are compared: a library's own balancing, and ours. */
+/** The clients that are compared: a library's own balancing, and Folkmoot's. */
 
 import { Client, credentials } from '@grpc/grpc-js';
 import { registerResolver } from 'folkmoot/grpc';

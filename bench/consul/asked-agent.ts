@@ -1,4 +1,4 @@
-/** An agent that answers HTTP and DNS in Consul's ways, Consul's own or ours, with instances of one service. */
+/** An agent that answers HTTP and DNS in Consul's ways, Consul's own or Folkmoot's, with instances of one service. */
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -26,8 +26,11 @@ const deadlineMs = 60_000;
 /** Registrations under way at once. */
 const registeringMax = 20;
 
-export async function startAskedAgent(kind: 'go' | 'ours', instances: number): Promise<AskedAgent> {
-  const agent = await (kind === 'go' ? startConsul() : startOurs());
+export async function startAskedAgent(
+  kind: 'go' | 'folkmoot',
+  instances: number,
+): Promise<AskedAgent> {
+  const agent = await (kind === 'go' ? startConsul() : startFolkmoot());
   try {
     await register(agent, instances);
     return agent;
@@ -61,7 +64,7 @@ async function startConsul(): Promise<AskedAgent> {
   };
 }
 
-async function startOurs(): Promise<AskedAgent> {
+async function startFolkmoot(): Promise<AskedAgent> {
   const child = new Child({ command: process.execPath, args: [program, nodeName] });
   const isSaid = await until(() => child.lines.length > 0 || child.hasEnded, deadlineMs);
   const [line = ''] = child.lines;

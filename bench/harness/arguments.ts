@@ -21,7 +21,7 @@ export const usage = `npm run bench -- [scenario …] [options]
 
   --repeats <n>      how often each case is run; default 5 (with --quick: 1)
   --cases <regexp>   only cases whose label matches, such as 'N = 30, lan'
-  --kinds <list>     only these, such as go,ours
+  --kinds <list>     only these, such as go,folkmoot
   --quick            small and short, to see that it works
   --page             runs what docs/internals/BENCHMARKS.md shows, and rewrites those sections
 

@@ -5,11 +5,11 @@ import type { Profile } from '../agents/agent.ts';
 import type { Result } from './results.ts';
 
 /**
- * What a run measures. Agents: Serf's (`go`), Folkmoot's (`ours`), half of each (`mixed`), or programs that embed a
- * node. Clients: a library's own (`plain`), Folkmoot's (`ours`), or Folkmoot's with hedging. `bare` is a Node.js process
+ * What a run measures. Agents: Serf's (`go`), Folkmoot's (`folkmoot`), half of each (`mixed`), or programs that embed a
+ * node. Clients: a library's own (`plain`), Folkmoot's (`folkmoot`), or Folkmoot's with hedging. `bare` is a Node.js process
  * without Folkmoot. `floor` is Folkmoot's agents, with only the work that the scenario cannot do without.
  */
-export type Kind = 'go' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'floor' | 'bare';
+export type Kind = 'go' | 'folkmoot' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'floor' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -7,7 +7,7 @@ import { median, spreadOf } from './statistics.ts';
 
 export const kindNames: Readonly<Record<Kind, string>> = {
   go: 'Go agents',
-  ours: 'Folkmoot',
+  folkmoot: 'Folkmoot',
   mixed: 'mixed',
   embedded: 'embedded',
   plain: 'plain',
@@ -71,8 +71,8 @@ function linesOf(
 
 /** The ratio of medians; `undefined` without both. */
 function ratioOf({ samples }: Row, kind: Kind): number | undefined {
-  const [ours, go] = [samples[kind], samples.go];
-  return ours && go ? median(ours) / median(go) : undefined;
+  const [folkmoot, go] = [samples[kind], samples.go];
+  return folkmoot && go ? median(folkmoot) / median(go) : undefined;
 }
 
 function figureText(name: string, figure: Figure | undefined): string {

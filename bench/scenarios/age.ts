@@ -24,7 +24,7 @@ export const age: Scenario = {
   title: 'At rest: the cost of departed members',
   about:
     'Two clusters of three agents hear of the same leaves, so V8 has compiled the same code in both. The fresh one reaps those members at once. The figures are CPU time per agent and minute.',
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: { fresh: { unit: 'ms', better: 'lower' }, old: { unit: 'ms', better: 'lower' } },
   cases: [{ label: '5,000 have left', nodes: 5_000, profile: 'lan' }],
   quickCases: [{ label: '5 have left', nodes: 5, profile: 'lan' }],

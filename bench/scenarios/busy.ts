@@ -30,7 +30,7 @@ export const busy: Scenario = {
     cases: /^(tail-75|generations|cut-streams|dear-calls|queued-streams|flaky-streams|\d.*)$/,
     repeats: 1,
   },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: {
     ...figuresOf({ p99: 'ms', errors: '%', lost: 'scenes' }, ruleNames),
     ...figuresOf({ 'worse than round-robin': 'scenes' }, challengers),
@@ -63,7 +63,7 @@ export const busySockets: Scenario = {
   title: 'Clients: a busy fleet on real sockets',
   about:
     'Each client library plays scenes of `busy` for 20 s, against servers that wait on timers.',
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: figuresOf({ p99: 'ms', errors: '%' }, Object.keys(libraries).flatMap(sidesOf)),
   cases: ['tail-75', 'generations', 'tenant-429', 'cut-streams'].map(caseOf),
   quickCases: [caseOf('cut-streams')],

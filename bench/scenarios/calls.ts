@@ -45,7 +45,7 @@ export const calls: Scenario = {
   about:
     'The caller keeps 32 small requests in flight, and the servers run in another process. "By address" is its CPU time for one request when it calls the servers in turn, with the `Agent` of undici or Node.js, or the `round_robin` of grpc-js. The other rows are multiples of that, measured in alternating rounds of the same process. "Floor" is a call by address through an empty interceptor of undici, or with an idle timeout in `node:http`. "By name" uses the defaults, and "round-robin" measures no load. "Guarded" adds `outlierDetection` and, for HTTP, `retryBudget`.',
   published: { figures: /by address|floor|by name|round-robin|guarded/, repeats: 5 },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures,
   cases: [caseOf(10), caseOf(1_000)],
   quickCases: [caseOf(10)],

@@ -20,7 +20,7 @@ export const clients: Scenario = {
   name: 'clients',
   title: 'Clients: one bad instance of ten',
   about: `A client sends ${perSecond} requests a second for ${seconds} s. A healthy instance answers in ${behaviours.well.afterMs} ms. In the column "slow", the bad instance answers in ${behaviours.slow.afterMs} ms. In the column "failing", it answers with errors. In the column "silent", it never answers. A request counts as lost if it fails or takes more than 1 s. Each cell compares three clients: "plain", "Folkmoot" and "hedged". The "plain" client uses undici's \`BalancedPool\` for HTTP, and the \`round_robin\` balancer of grpc-js for gRPC. The "Folkmoot" client uses \`outlierDetection\`, which finds a slow instance after 10 s. The "hedged" client uses \`outlierDetection\` too. In addition, it sends a copy of each request that is still unanswered after ${hedgingDelayMs} ms.`,
-  kinds: ['plain', 'ours', 'hedged'],
+  kinds: ['plain', 'folkmoot', 'hedged'],
   figures: { 'HTTP, lost': lost, 'HTTP, p99': time, 'gRPC, lost': lost, 'gRPC, p99': time },
   cases: [caseOf('slow'), caseOf('failing'), caseOf('silent')],
   quickCases: [caseOf('failing')],

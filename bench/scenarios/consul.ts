@@ -27,7 +27,7 @@ export const consulPorts: Scenario = {
   about:
     'Here the Go agent is `consul agent -dev`. Sixteen clients ask for `health/service?passing` over HTTP, and then for SRV records over UDP, each for 2 s after a warm-up. "Change at a waiting client" is the time from a new status of a check to the answer of a blocking query at the same agent.',
   published: { cases: /^10 /, figures: /^(HTTP|DNS)$|change/, repeats: 3 },
-  kinds: ['go', 'ours'],
+  kinds: ['go', 'folkmoot'],
   // During the load, the gossip port is pinged, and the agent probes five members. A probe is late if it gets no ack in time.
   figures: {
     HTTP: rate,
@@ -44,9 +44,9 @@ export const consulPorts: Scenario = {
     if ('reason' in consul) throw new Error(`there is no Consul: ${consul.reason}`);
     const crew = new Crew();
     try {
-      const agent = crew.add(await startAskedAgent(kind === 'go' ? 'go' : 'ours', instances));
+      const agent = crew.add(await startAskedAgent(kind === 'go' ? 'go' : 'folkmoot', instances));
       // Consul takes members of its own kind only.
-      if (kind === 'ours') await crew.add(await startCrowd(5)).join(agent.gossip);
+      if (kind === 'folkmoot') await crew.add(await startCrowd(5)).join(agent.gossip);
       const delays = await changeDelays(agent.http, isQuick ? 2 : 100);
       const port = Number(agent.gossip.split(':').at(-1));
       const pinger = crew.add(new UdpPinger({ name: nodeName, port }));
@@ -63,7 +63,7 @@ export const consulPorts: Scenario = {
         'DNS, CPU time': dns.cpuUs,
         'change at a waiting client': delays,
         'answer to a ping meanwhile, p99': p99,
-        ...(kind === 'ours' && { 'probes late': await lateProbes(agent) }),
+        ...(kind === 'folkmoot' && { 'probes late': await lateProbes(agent) }),
       } satisfies Samples;
     } finally {
       await crew[Symbol.asyncDispose]();

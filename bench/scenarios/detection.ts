@@ -18,8 +18,8 @@ export const detection: Scenario = {
   title: 'Process death: `kill -9` until it is known',
   about:
     'Each run kills three members, one at a time. The rows give the time until the first, half and all of the survivors have reported the failure.',
-  published: { cases: /N = 30, lan/, kinds: ['go', 'ours'], repeats: 3 },
-  kinds: ['go', 'ours', 'mixed'],
+  published: { cases: /N = 30, lan/, kinds: ['go', 'folkmoot'], repeats: 3 },
+  kinds: ['go', 'folkmoot', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],
   quickCases: [sized(3, 'local')],

@@ -19,7 +19,7 @@ export const eventLoad: Scenario = {
   about:
     'One member emits events of 64 bytes, and an RPC client at every agent receives them. "CPU" is that of all agents together, in percent of one core. "Delay" is the median time until every member has an event. The run ends 15 s after the last event, and an event that is still missing counts with that time.',
   published: { cases: /100 a second/, figures: /CPU|del/, repeats: 3 },
-  kinds: ['go', 'ours'],
+  kinds: ['go', 'folkmoot'],
   figures: {
     CPU: { unit: '%', better: 'lower' },
     delay: { unit: 'ms', better: 'lower' },

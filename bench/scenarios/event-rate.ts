@@ -21,7 +21,7 @@ export const eventRate: Scenario = {
   title: 'User events: how many a second',
   about:
     'One member emits events of 64 bytes at a steady rate for 5 s. Before that, it emits 100 events a second as a warm-up. "Refused" is the percentage of events that this member rejected because it was overloaded. "Delivered" is the percentage of the accepted events that reached the members by a deadline. The deadline is 30 s after the last event was emitted. "Last delivery" shows how long events kept arriving at any member after the last event was emitted.',
-  kinds: ['go', 'ours', 'mixed'],
+  kinds: ['go', 'folkmoot', 'mixed'],
   figures: {
     refused: { unit: '%', better: 'lower' },
     delivered: share,
@@ -52,7 +52,7 @@ export const eventSize: Scenario = {
   title: 'User events: how many a second, by size',
   about:
     'This benchmark repeats `event-rate` in two variants. The first variant uses a smaller cluster. The second variant uses events that are nearly as large as Serf allows.',
-  kinds: ['go', 'ours'],
+  kinds: ['go', 'folkmoot'],
   cases: [
     ...[100, 400].map((perSecond) => atRate({ nodes: 10, perSecond })),
     ...[50, 100, 200].map((perSecond) => atRate({ nodes: 30, perSecond, bytes: largeBytes })),

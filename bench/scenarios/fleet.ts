@@ -84,7 +84,7 @@ function scenarioOf(
   );
   return {
     ...words,
-    kinds: ['ours'],
+    kinds: ['folkmoot'],
     figures: Object.fromEntries(figures),
     cases,
     quickCases: cases.slice(0, 1),

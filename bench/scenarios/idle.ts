@@ -19,7 +19,7 @@ export const idle: Scenario = {
   about:
     'The first minute begins when all agents have joined. Its second half gives the CPU time at rest. Proportional memory (PSS) divides each shared page among the processes that share it. "Bare Node" is a process with an idle worker thread and idle sockets. All kinds run at the same time.',
   published: { cases: /N = 10, lan/, repeats: 3 },
-  kinds: ['go', 'ours', 'bare'],
+  kinds: ['go', 'folkmoot', 'bare'],
   isConcurrent: true,
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },

@@ -20,11 +20,11 @@ export const join: Scenario = {
     'All agents are told at the same moment to join one seed. "Answered" is the median time of the `join` command. The "floor" is Folkmoot agents that only make one push/pull with a seed that answers at once, without gossip or tethers. In some runs, a Go agent misses a join until a later push/pull. The wait then counts in "all see all" and in the CPU time, so compare the lowest figures of these rows.',
   published: {
     cases: /N = 30, lan/,
-    kinds: ['go', 'ours', 'floor'],
+    kinds: ['go', 'folkmoot', 'floor'],
     figures: /answered|see all|CPU/,
     repeats: 5,
   },
-  kinds: ['go', 'ours', 'mixed', 'floor'],
+  kinds: ['go', 'folkmoot', 'mixed', 'floor'],
   figures: {
     answered: time,
     'half see all': time,

@@ -21,7 +21,7 @@ export const logWrite: Scenario = {
   about:
     '16 clients write records of 100 bytes. The CPU time of all three servers stands beside that of one plain server, which appends to an open file and calls `fsync`.',
   published: { repeats: 3 },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: {
     log: { unit: 'µs', better: 'lower' },
     plain: { unit: 'µs', better: 'lower' },

@@ -14,13 +14,13 @@ export const memoryUse: Scenario = {
   about:
     'The process learns of all members in one push/pull, and is measured ten seconds later. "Embedded" is a program that only runs a node. "Added by embedding" subtracts the memory of an empty Node.js process.',
   published: { kinds: ['embedded'], repeats: 3 },
-  kinds: ['go', 'ours', 'embedded'],
+  kinds: ['go', 'folkmoot', 'embedded'],
   figures: { 'resident memory': memory, 'added by embedding': memory },
   cases: [sizeOf(30), sizeOf(1_000)],
   quickCases: [sizeOf(5)],
   async run({ kind, peer, isQuick, case: { nodes: members, profile } }) {
     const waitMs = isQuick ? 200 : settleMs;
-    if (kind === 'go' || kind === 'ours') {
+    if (kind === 'go' || kind === 'folkmoot') {
       return withCrowdedAgent({ kind, peer, profile, members }, async ({ agent }) => {
         await pause(waitMs);
         return { 'resident memory': residentMb(agent.child.process.pid ?? 0) };

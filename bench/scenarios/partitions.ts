@@ -20,7 +20,7 @@ export const partitions: Scenario = {
   about:
     'One process places 4,096 [partitions](../reference/PARTITIONS.md) on 200 servers. Then each of 20 servers is left out in turn, which must move at least the mean load of a server. Each time is the lower of the elapsed time and the CPU time of all threads.',
   published: { figures: /holdersOf|later|fullest|mean/, repeats: 5 },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: {
     holdersOf: { unit: 'µs', better: 'lower' },
     'first placement': { unit: 'ms', better: 'lower' },

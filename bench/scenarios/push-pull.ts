@@ -14,7 +14,7 @@ export const pushPull: Scenario = {
   title: 'Push/pull',
   about:
     'The benchmark sends the states of all members to an agent that already knows these members. The agent replies with its own member list. An exchange begins when the benchmark connects to the agent, and ends when the agent closes the connection. The CPU time is measured in the agent process, per exchange.',
-  kinds: ['go', 'ours'],
+  kinds: ['go', 'folkmoot'],
   figures: {
     exchange: { unit: 'ms', better: 'lower' },
     'CPU time': { unit: 'ms', better: 'lower' },
@@ -22,7 +22,7 @@ export const pushPull: Scenario = {
   cases: [sizeOf(30), sizeOf(1_000)],
   quickCases: [sizeOf(5)],
   async run({ kind, peer, isQuick, case: { nodes: members, profile } }) {
-    const crowded = { kind: kind === 'go' ? 'go' : 'ours', peer, profile, members } as const;
+    const crowded = { kind: kind === 'go' ? 'go' : 'folkmoot', peer, profile, members } as const;
     return withCrowdedAgent(crowded, async ({ agent, crowd }) => {
       await pause(isQuick ? 0 : settleMs);
       const pid = agent.child.process.pid ?? 0;

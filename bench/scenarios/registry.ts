@@ -20,7 +20,7 @@ export const registry: Scenario = {
   about:
     'Forty services are registered over RPC, one after another and at different agents. "At all" is the time until a watch at every agent has reported the service. Serf has no services.',
   published: { cases: /N = 30/, figures: /at all/, repeats: 3 },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: {
     'at half, p50': delay,
     'at all, p50': delay,

@@ -21,7 +21,7 @@ export const rpc: Scenario = {
   about:
     'One client sends `members` or `stats` for 5 s, after a warm-up. "Pipelined" keeps 32 requests in flight, and the CPU time is that of the agent for one such request. "Bare Node" is a server that parses nothing and always sends the same bytes.',
   published: { cases: /^30 /, repeats: 3 },
-  kinds: ['go', 'ours', 'bare'],
+  kinds: ['go', 'folkmoot', 'bare'],
   figures: {
     pipelined: rate,
     'one after the other': rate,
@@ -41,7 +41,7 @@ export const rpc: Scenario = {
       };
     };
     if (kind === 'bare') return withBare(({ rpcAddress }) => askStats(rpcAddress));
-    const crowded = { kind: kind === 'go' ? 'go' : 'ours', peer, profile, members } as const;
+    const crowded = { kind: kind === 'go' ? 'go' : 'folkmoot', peer, profile, members } as const;
     return withCrowdedAgent(crowded, async ({ agent }) => {
       const base = { ...times, address: agent.rpcAddress, command: 'members' };
       const single = await ask({ ...base, depth: 1 });

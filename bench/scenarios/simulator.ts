@@ -14,7 +14,7 @@ export const simulator: Scenario = {
   title: 'The simulator',
   about:
     'One process simulates a cluster with the `lan` profile. The simulator does not check its [invariants](../reference/SIMULATOR.md#what-is-checked), and does not record a [trace](../reference/SIMULATOR.md#when-it-fails). All nodes start at once and join one seed. The cluster has converged when each node lists all other nodes as members. After convergence, the nodes keep gossiping about the joins for a while. The rows "until all is told" cover that period. Then the cluster is idle, and the benchmark measures how many virtual (simulated) seconds pass in one real second. CPU time includes the threads of the garbage collector and the compiler.',
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures: {
     'boots and converges': { unit: 's', better: 'lower' },
     'CPU time until then': { unit: 's', better: 'lower' },

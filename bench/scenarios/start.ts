@@ -21,7 +21,7 @@ export const start: Scenario = {
   about:
     '"RPC ready" and "joined" count from the start of the process, and the seed is a Go agent. "Embedded" is a program that calls `createNode`.',
   published: { repeats: 9 },
-  kinds: ['go', 'ours', 'embedded'],
+  kinds: ['go', 'folkmoot', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },
     'CPU time until then': { unit: 'ms', better: 'lower' },
@@ -60,7 +60,13 @@ async function agentStarts(
   name: string,
 ): Promise<Record<string, number>> {
   const flags = [`-join=${seed.agent.address}`];
-  const agent = await launch({ kind: kind === 'go' ? 'go' : 'ours', peer, name, profile, flags });
+  const agent = await launch({
+    kind: kind === 'go' ? 'go' : 'folkmoot',
+    peer,
+    name,
+    profile,
+    flags,
+  });
   const startedAtMs = agent.child.startedAtMs;
   try {
     const client = await whenReady(agent);

@@ -30,12 +30,12 @@ export const vanish: Scenario = {
   about:
     'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. Once all three use it, one instance is stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member.',
   published: { figures: /still|GETs lost|machine|begun/, repeats: 5 },
-  kinds: ['ours'],
+  kinds: ['folkmoot'],
   figures,
   cases: [only],
   quickCases: [only],
   run: () =>
-    withFleet('ours', async (fleet) => ({
+    withFleet('folkmoot', async (fleet) => ({
       ...(await vanishMachine(fleet)),
       'young process known as failed': await killYoung(fleet),
     })),

@@ -16,12 +16,12 @@ it('an agent answers probes within 50 ms, despite a crowd at its RPC port', asyn
   const control = crew.add(new UdpPinger({ name: 'control', port: controlPort }, 5));
   await crowd();
   rogues.end();
-  const [ours, bare] = await Promise.all([pinged.report(), control.report()]);
-  expect(ours.count).toBeGreaterThan(50);
+  const [folkmoot, bare] = await Promise.all([pinged.report(), control.report()]);
+  expect(folkmoot.count).toBeGreaterThan(50);
   console.log(
-    `probes: p99 ${ours.p99.toFixed(1)} ms, of an idle process ${bare.p99.toFixed(1)} ms`,
+    `probes: p99 ${folkmoot.p99.toFixed(1)} ms, of an idle process ${bare.p99.toFixed(1)} ms`,
   );
-  expect(ours.p99).toBeLessThan(Math.max(50, 2 * bare.p99));
+  expect(folkmoot.p99).toBeLessThan(Math.max(50, 2 * bare.p99));
 });
 
 /** Where a process answers that has nothing else to do. */

@@ -1,4 +1,4 @@
-/** What an agent writes on its console, from its start to its end: a Go agent and ours are driven the same way. */
+/** A Go agent and a Folkmoot agent that are driven the same way print the same, from start to end. */
 // @module-tag long
 
 import { expect, it } from 'vitest';
@@ -8,8 +8,8 @@ import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
@@ -20,7 +20,7 @@ const config = { event_handlers: ['query:load=echo 1', 'user:bad=exit 3'] };
 
 /** An agent called `self` that joined a friend of its own at its start. */
 interface Side {
-  readonly agent: GoAgent | OurAgent;
+  readonly agent: GoAgent | FolkmootAgent;
   readonly friend: GoAgent;
   readonly nobody: string;
 }
@@ -37,7 +37,7 @@ async function startSide(crew: Crew, peer: Peer, kind: 'go' | 'ours'): Promise<S
   ];
   const options = { name: 'self', port, flags, config };
   const agent = crew.add(
-    kind === 'go' ? await startGoAgent({ peer, ...options }) : await startOurAgent(options),
+    kind === 'go' ? await startGoAgent({ peer, ...options }) : await startFolkmootAgent(options),
   );
   return { agent, friend, nobody: `127.0.0.1:${await freePort('127.0.0.1')}` };
 }
@@ -100,9 +100,9 @@ function inWords(side: Side): readonly string[] {
 }
 
 const isOwn = (line: string): boolean => line.startsWith('==> ');
-/** Why a join failed is the system's reason in Go, on several lines, and ours says what to do. */
+/** Why a join failed is the system's reason in Go, on several lines, and Folkmoot says what to do. */
 const upToReason = (line: string): string => line.replace(/(error joining: ).*/, '$1');
-/** Ours also says when a reload is done. A Go agent is now and then gone before it tells how it ends. */
+/** Folkmoot also says when a reload is done. A Go agent is now and then gone before it tells how it ends. */
 const isLeftOut = (line: string): boolean =>
   /configuration reloaded|Received event: member-leave|shutdown detected/.test(line);
 /** What gossip comes across on its way differs from run to run. */
@@ -113,16 +113,16 @@ describeWithPeers('the console', (peer) => {
     await using crew = new Crew();
     const sides = await Promise.all([startSide(crew, peer, 'go'), startSide(crew, peer, 'ours')]);
     await Promise.all(sides.map(drive));
-    const [go = [], ours = []] = sides.map(inWords);
+    const [go = [], folkmoot = []] = sides.map(inWords);
     const logAt = go.indexOf('==> Log data will now stream in as it occurs:');
-    expect(ours.slice(0, logAt + 2)).toEqual(go.slice(0, logAt + 2));
-    expect(ours.filter(isOwn)).toEqual(go.filter(isOwn));
+    expect(folkmoot.slice(0, logAt + 2)).toEqual(go.slice(0, logAt + 2));
+    expect(folkmoot.filter(isOwn)).toEqual(go.filter(isOwn));
     // What happens at once is in either order.
     const logged = (lines: readonly string[]): readonly string[] => {
       const told = lines.slice(logAt).filter((line) => isLog(line) && !isLeftOut(line));
       return [...new Set(told.map(upToReason))].toSorted();
     };
     expect(logged(go).length).toBeGreaterThan(15);
-    expect(logged(ours)).toEqual(logged(go));
+    expect(logged(folkmoot)).toEqual(logged(go));
   });
 });

@@ -1,4 +1,4 @@
-/** A configuration directory that a Go agent has run for days, run by ours, and by the Go agent again. */
+/** A configuration directory that a Go agent has run for days, run by Folkmoot, and by the Go agent again. */
 // @module-tag long
 
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -137,10 +137,10 @@ describeWithPeers('a directory that is days old', (peer) => {
     go.signal('SIGTERM');
     await go.exitCode();
 
-    const ours = crew.add(await startOurAgent(place));
-    expect(await whatItIs(ours.rpcAddress)).toEqual(asGo);
-    ours.signal('SIGTERM');
-    expect(await ours.exitCode()).toBe(1);
+    const folkmoot = crew.add(await startFolkmootAgent(place));
+    expect(await whatItIs(folkmoot.rpcAddress)).toEqual(asGo);
+    folkmoot.signal('SIGTERM');
+    expect(await folkmoot.exitCode()).toBe(1);
     expect(await readFile(join(folder, 'snapshot'), 'utf8')).toContain('event-clock: 900\n');
 
     // The first Go agent has written its own entry on to the torn line. The next one might rejoin by that entry,

@@ -1,4 +1,4 @@
-/** Every flag and key of the real Go agent is one of ours. */
+/** Every flag and key of the real Go agent exists in Folkmoot. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';

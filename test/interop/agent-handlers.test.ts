@@ -1,4 +1,4 @@
-/** A script with event handlers runs unchanged under a Go agent and ours: both record the same. */
+/** A script with event handlers runs unchanged under a Go agent and a Folkmoot agent: both record the same. */
 // @module-tag long
 
 import { chmod, readFile, writeFile } from 'node:fs/promises';
@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
@@ -74,7 +74,7 @@ function sortTags(record: string): string {
   );
 }
 
-/** A Go agent and one of ours with the same handler and tags, and a third that makes things happen. */
+/** A Go agent and a Folkmoot agent with the same handler and tags, and a third that makes things happen. */
 async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unknown>> = {}) {
   const place = crew.add(new Place(makeFolder()));
   await writeFile(place.script, script);
@@ -82,8 +82,8 @@ async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unk
   const tags = { role: 'web', dc: 'east', 'bad-tag': 'ü =x' };
   const config = { event_handlers: [place.script], tags, ...more };
   const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
-  const ours = crew.add(
-    await startOurAgent({ name: 'ours', config, flags: [`-join=${go.address}`] }),
+  const folkmoot = crew.add(
+    await startFolkmootAgent({ name: 'ours', config, flags: [`-join=${go.address}`] }),
   );
   for (const [name, other] of [
     ['go', 'ours'],
@@ -97,7 +97,7 @@ async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unk
     peer,
     name: 'third',
     tags: { role: 'db' },
-    join: [ours.address],
+    join: [folkmoot.address],
   });
   crew.add(third);
   return { place, third };
@@ -107,9 +107,11 @@ async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unk
 async function expectSame(place: Place, what: string): Promise<readonly string[]> {
   return waitFor(
     async () => {
-      const [go, ours] = await Promise.all(['go', 'ours'].map((name) => place.about(name, what)));
+      const [go, folkmoot] = await Promise.all(
+        ['go', 'ours'].map((name) => place.about(name, what)),
+      );
       expect(go).not.toEqual([]);
-      expect(ours).toEqual(go);
+      expect(folkmoot).toEqual(go);
       return go;
     },
     { describe: `both record the same about ${JSON.stringify(what)}` },
@@ -152,7 +154,7 @@ describeWithPeers('the same script', (peer) => {
     await using crew = new Crew();
     const { place, third } = await cluster(crew, peer);
     const answer = 'out\nerr\nagain east\n';
-    expect(await ask(third, '5s', 'ask', 'x')).toEqual({ go: answer, ours: answer });
+    expect(await ask(third, '5s', 'ask', 'x')).toEqual({ go: answer, folkmoot: answer });
     expect(await ask(third, '1s', 'fail')).toEqual({});
     expect(await ask(third, '1s', 'large')).toEqual({});
     expect(await ask(third, '1s', 'silent')).toEqual({});
@@ -164,10 +166,10 @@ describeWithPeers('the same script', (peer) => {
   it('answers a query with the end of a long output, if answers may be that long', async () => {
     await using crew = new Crew();
     const { third } = await cluster(crew, peer, { query_response_size_limit: 9_000 });
-    const { go, ours } = (await ask(third, '5s', 'long')) as Record<string, string | undefined>;
+    const { go, folkmoot } = (await ask(third, '5s', 'long')) as Record<string, string | undefined>;
     expect(go).toHaveLength(8_192);
     expect(go).toMatch(/\n2999\n3000\n$/);
-    expect(ours).toBe(go);
+    expect(folkmoot).toBe(go);
   });
 
   it('is run for the same events by both, whatever filters stand before it, and in their order', async () => {
@@ -201,7 +203,7 @@ describeWithPeers('the same script', (peer) => {
     const profile = 'lan';
     const go = crew.add(await startGoAgent({ peer, profile, name: 'go', config }));
     const flags = [`-profile=${profile}`, `-join=${go.address}`];
-    crew.add(await startOurAgent({ name: 'ours', config, flags }));
+    crew.add(await startFolkmootAgent({ name: 'ours', config, flags }));
     const third = crew.add(
       await startGoAgent({ peer, profile, name: 'third', join: [go.address] }),
     );

@@ -1,4 +1,4 @@
-/** Go agents and ours find each other by mDNS, on a network where nobody knows anybody's address. */
+/** Go agents and Folkmoot agents find each other by mDNS, on a network where nobody knows anybody's address. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -9,7 +9,7 @@ import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { createNetwork } from '../support/namespaces.ts';
 import type { NamespaceHost } from '../support/namespaces.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers, hasNamespaces } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -34,8 +34,8 @@ async function twoHosts(crew: Crew): Promise<readonly [NamespaceHost, NamespaceH
 const startGo = ({ ip, prefix }: NamespaceHost, peer: Peer) =>
   startGoAgent({ peer, name: 'go', ip, port, prefix, config });
 
-const startOurs = ({ ip, prefix }: NamespaceHost) =>
-  startOurAgent({ name: 'ours', prefix, config, flags: [`-bind=${ip}:${port}`] });
+const startFolkmoot = ({ ip, prefix }: NamespaceHost) =>
+  startFolkmootAgent({ name: 'ours', prefix, config, flags: [`-bind=${ip}:${port}`] });
 
 describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () => {
   describeWithPeers('with the same -discover', (peer) => {
@@ -44,11 +44,11 @@ describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () =>
       await using agents = new Crew();
       const [one, two] = await twoHosts(crew);
       const go = agents.add(await startGo(one, peer));
-      const ours = agents.add(await startOurs(two));
-      await ours.says('agent.mdns: Joined 1 hosts');
-      await ours.says(`EventMemberJoin: go ${one.ip}`);
+      const folkmoot = agents.add(await startFolkmoot(two));
+      await folkmoot.says('agent.mdns: Joined 1 hosts');
+      await folkmoot.says(`EventMemberJoin: go ${one.ip}`);
       await waitFor(() => go.log.includes(`EventMemberJoin: ours ${two.ip}`), {
-        describe: 'the Go agent knows ours',
+        describe: 'the Go agent knows Folkmoot',
       });
     });
 
@@ -56,14 +56,14 @@ describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () =>
       await using crew = new Crew();
       await using agents = new Crew();
       const [one, two] = await twoHosts(crew);
-      const ours = agents.add(await startOurs(one));
+      const folkmoot = agents.add(await startFolkmoot(one));
       const go = agents.add(await startGo(two, peer));
       await waitFor(() => go.log.includes(`EventMemberJoin: ours ${one.ip}`), {
-        describe: 'the Go agent finds ours',
+        describe: 'the Go agent finds Folkmoot',
         // It listens for a second at its start, which a crowded machine may miss, and looks again each minute.
         deadlineMs: 80_000,
       });
-      await ours.says(`EventMemberJoin: go ${two.ip}`);
+      await folkmoot.says(`EventMemberJoin: go ${two.ip}`);
     });
   });
 });

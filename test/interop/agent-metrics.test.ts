@@ -1,4 +1,4 @@
-/** A Go agent and one of ours in the same small cluster tell a metrics server the same names. */
+/** A Go agent and a Folkmoot agent in the same small cluster tell a metrics server the same names. */
 // @module-tag long
 
 import { createSocket } from 'node:dgram';
@@ -12,7 +12,7 @@ import { expect, it } from 'vitest';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -97,7 +97,7 @@ describeWithPeers('the names of metrics', (peer) => {
     await using crew = new Crew();
     const folder = crew.add(temporaryFolder()).path;
     const goServer = crew.add(await new Statsd().open());
-    const ourServer = crew.add(await new Statsd().open());
+    const folkmootServer = crew.add(await new Statsd().open());
     const encrypt = Buffer.alloc(32, 7).toString('base64');
     const handlers = { event_handlers: ['query:ask=echo yes', 'user:deploy=true'] };
     await writeFile(join(folder, 'keyring'), JSON.stringify([encrypt]));
@@ -110,23 +110,27 @@ describeWithPeers('the names of metrics', (peer) => {
         config: { ...common, statsd_addr: goServer.address, snapshot_path: join(folder, 'go') },
       }),
     );
-    const ours = crew.add(
-      await startOurAgent({
+    const folkmoot = crew.add(
+      await startFolkmootAgent({
         name: 'ours',
         flags: [`-encrypt=${encrypt}`],
-        config: { ...common, statsd_addr: ourServer.address, snapshot_path: join(folder, 'ours') },
+        config: {
+          ...common,
+          statsd_addr: folkmootServer.address,
+          snapshot_path: join(folder, 'ours'),
+        },
       }),
     );
     // Two others: one leaves, one fails. Both agents join, ask, tell and change.
     const leaver = crew.add(await startGoAgent({ peer, name: 'leaver', encrypt }));
     const failing = crew.add(await startGoAgent({ peer, name: 'failing', encrypt }));
-    await go.join(leaver.address, failing.address, ours.address);
-    await ours.rpc((client) => client.join([leaver.address, failing.address, go.address]));
-    for (const { rpcAddress } of [go, ours]) await ask(rpcAddress);
+    await go.join(leaver.address, failing.address, folkmoot.address);
+    await folkmoot.rpc((client) => client.join([leaver.address, failing.address, go.address]));
+    for (const { rpcAddress } of [go, folkmoot]) await ask(rpcAddress);
     await leaver.setTags({ role: 'x' });
     await waitFor(
       async () => {
-        const views = await Promise.all([go.view(), ours.view()]);
+        const views = await Promise.all([go.view(), folkmoot.view()]);
         return views.every((view) => view['leaver']?.tags['role'] === 'x');
       },
       { describe: 'both see the new tag', deadlineMs: 30_000 },
@@ -136,7 +140,7 @@ describeWithPeers('the names of metrics', (peer) => {
     const isGone = (status: string) => status !== 'alive';
     await waitFor(
       async () => {
-        const views = await Promise.all([go.view(), ours.view()]);
+        const views = await Promise.all([go.view(), folkmoot.view()]);
         return views.every(
           (view) =>
             isGone(view['leaver']?.status ?? 'alive') && isGone(view['failing']?.status ?? 'alive'),
@@ -158,13 +162,13 @@ describeWithPeers('the names of metrics', (peer) => {
         const theirs = goServer.names.filter(
           (seen) => !isOneOf(notSent, seen) && !circumstantial.test(nameOf(seen)),
         );
-        expect(theirs.filter((seen) => !ourServer.names.includes(seen))).toEqual([]);
+        expect(theirs.filter((seen) => !folkmootServer.names.includes(seen))).toEqual([]);
         return true;
       },
-      { describe: 'ours has sent what the Go agent sent', deadlineMs: 30_000 },
+      { describe: 'Folkmoot has sent what the Go agent sent', deadlineMs: 30_000 },
     );
     expect(goServer.names.length).toBeGreaterThan(30);
-    expect(ourServer.names.filter((seen) => !isOneOf(sent, seen))).toEqual([]);
-    expect(ourServer.names.filter((seen) => isOneOf(notSent, seen))).toEqual([]);
+    expect(folkmootServer.names.filter((seen) => !isOneOf(sent, seen))).toEqual([]);
+    expect(folkmootServer.names.filter((seen) => isOneOf(notSent, seen))).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Two agents of one name, a Go agent and ours, meet: members of both kinds vote, and both keep to it. */
+/** Two agents of one name, a Go agent and a Folkmoot agent, meet: members of both kinds vote, and both keep to it. */
 // @module-tag long
 
 import { expect, it } from 'vitest';
@@ -6,21 +6,21 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 type Kind = 'go' | 'ours';
-type Agent = GoAgent | OurAgent;
+type Agent = GoAgent | FolkmootAgent;
 
 async function start(crew: Crew, peer: Peer, kind: Kind, name: string, join?: Agent) {
   const flags = join === undefined ? [] : [`-join=${join.address}`];
   return crew.add(
     kind === 'go'
       ? await startGoAgent({ peer, name, flags })
-      : await startOurAgent({ name, flags }),
+      : await startFolkmootAgent({ name, flags }),
   );
 }
 

@@ -12,8 +12,8 @@ import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
 import { hasLoopbackRange } from '../support/host.ts';
 import { startMuteServer } from '../support/mute-server.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { openRelay } from '../support/relay.ts';
@@ -51,7 +51,7 @@ const restarts: Readonly<Record<string, Restart>> = {
 
 interface Agents {
   readonly go: GoAgent;
-  readonly folkmoot: OurAgent;
+  readonly folkmoot: FolkmootAgent;
 }
 
 /** Starts a member, and returns the function that restarts it. */
@@ -120,7 +120,7 @@ describeWithPeers('the same handler', (peer) => {
       const config = { event_handlers: [handler.replace('$LISTS', lists.path)] };
       const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
       const folkmoot = crew.add(
-        await startOurAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
+        await startFolkmootAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
       );
       const members = await Promise.all(
         Object.entries(restarts).map(([name, how]) =>

@@ -1,4 +1,4 @@
-/** A Go agent and ours end alike: by which signal, with which exit code, and as what others see them then. */
+/** A Go agent and a Folkmoot agent end at the same signals, with the same exit code and member status. */
 // @module-tag long
 
 import { expect, it } from 'vitest';
@@ -6,8 +6,8 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -19,7 +19,7 @@ interface Case {
   readonly status: 'left' | 'failed' | 'either';
   /**
    * In the wan profile a leave takes a Go agent 5 s if there is one other member, and 2 s if there are two:
-   * more members make it send its messages sooner. It takes ours a second.
+   * more members make it send its messages sooner. It takes Folkmoot a second.
    */
   readonly profile?: 'wan';
   /** Stopped while it leaves, until it has waited for longer than it does. */
@@ -61,10 +61,11 @@ const cases: Readonly<Record<string, Case>> = {
 /** Longer than both wait for a leave: 3 s. */
 const gracefulMs = 3_200;
 
-const textOf = (agent: GoAgent | OurAgent): string => ('log' in agent ? agent.log : agent.text);
+const textOf = (agent: GoAgent | FolkmootAgent): string =>
+  'log' in agent ? agent.log : agent.text;
 
 /** Ends it as the case says; resolves to the exit code. */
-async function end(agent: GoAgent | OurAgent, what: Case): Promise<number | null> {
+async function end(agent: GoAgent | FolkmootAgent, what: Case): Promise<number | null> {
   const [first = 'SIGINT', ...others] = what.signals;
   agent.signal(first);
   if (others.length > 0 || what.shouldStop) {
@@ -84,37 +85,46 @@ async function end(agent: GoAgent | OurAgent, what: Case): Promise<number | null
 }
 
 describeWithPeers('by signals', (peer) => {
-  it.for(Object.entries(cases))('a Go agent and ours end alike: %s', async ([name, what]) => {
-    await using crew = new Crew();
-    const { config, exitCode, status, profile = 'local' } = what;
-    // Each leaves a cluster of two, so that how long it takes does not depend on the other.
-    const [besideGo, besideOurs] = await Promise.all([
-      startGoAgent({ peer, name: 'beside-go', profile }),
-      startGoAgent({ peer, name: 'beside-ours', profile }),
-    ]);
-    crew.add(besideGo);
-    crew.add(besideOurs);
-    const [go, ours] = await Promise.all([
-      startGoAgent({ peer, name: `go-${name}`, profile, join: [besideGo.address], config }),
-      startOurAgent({
-        name: `ours-${name}`,
-        config,
-        flags: [`-profile=${profile}`, `-join=${besideOurs.address}`],
-      }),
-    ]);
-    crew.add(go);
-    crew.add(ours);
-    expect(await Promise.all([end(go, what), end(ours, what)])).toEqual([exitCode, exitCode]);
-    expect(textOf(ours)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);
-    expect(textOf(go)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);
-    if (status === 'either') return;
-    await waitFor(
-      async () => {
-        const [goView, ourView] = await Promise.all([besideGo.view(), besideOurs.view()]);
-        expect([goView[go.name]?.status, ourView[ours.name]?.status]).toEqual([status, status]);
-        return true;
-      },
-      { describe: `both are ${status}`, deadlineMs: 60_000 },
-    );
-  });
+  it.for(Object.entries(cases))(
+    'a Go agent and a Folkmoot agent end alike: %s',
+    async ([name, what]) => {
+      await using crew = new Crew();
+      const { config, exitCode, status, profile = 'local' } = what;
+      // Each leaves a cluster of two, so that how long it takes does not depend on the other.
+      const [besideGo, besideFolkmoot] = await Promise.all([
+        startGoAgent({ peer, name: 'beside-go', profile }),
+        startGoAgent({ peer, name: 'beside-ours', profile }),
+      ]);
+      crew.add(besideGo);
+      crew.add(besideFolkmoot);
+      const [go, folkmoot] = await Promise.all([
+        startGoAgent({ peer, name: `go-${name}`, profile, join: [besideGo.address], config }),
+        startFolkmootAgent({
+          name: `ours-${name}`,
+          config,
+          flags: [`-profile=${profile}`, `-join=${besideFolkmoot.address}`],
+        }),
+      ]);
+      crew.add(go);
+      crew.add(folkmoot);
+      expect(await Promise.all([end(go, what), end(folkmoot, what)])).toEqual([exitCode, exitCode]);
+      expect(textOf(folkmoot)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);
+      expect(textOf(go)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);
+      if (status === 'either') return;
+      await waitFor(
+        async () => {
+          const [goView, folkmootView] = await Promise.all([
+            besideGo.view(),
+            besideFolkmoot.view(),
+          ]);
+          expect([goView[go.name]?.status, folkmootView[folkmoot.name]?.status]).toEqual([
+            status,
+            status,
+          ]);
+          return true;
+        },
+        { describe: `both are ${status}`, deadlineMs: 60_000 },
+      );
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** One directory of an agent — keyring, snapshot, tags file — run by the Go agent, by ours, and by the Go agent again. */
+/** Folkmoot takes over the keyring, snapshot and tags file of a Go agent, and hands them back. */
 // @module-tag long
 
 import { readFile, writeFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -43,12 +43,12 @@ describeWithPeers('the directory of an agent', (peer) => {
     await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
 
     // Nobody tells it whom to join: the snapshot does. Nor its tags, nor its keys.
-    const ours = crew.add(await startOurAgent({ name: 'moved', port, config }));
-    await sees(ours, { role: 'web', dc: 'east' });
+    const folkmoot = crew.add(await startFolkmootAgent({ name: 'moved', port, config }));
+    await sees(folkmoot, { role: 'web', dc: 'east' });
     await sees(friend, { role: 'web', dc: 'east' });
     // A key operation asks everybody by UDP: where a packet is lost it is asked again.
     const ask = <T>(use: (client: RpcClient) => Promise<T>): Promise<NonNullable<T>> =>
-      waitFor(() => ours.rpc(use), { describe: 'both do as they are told' });
+      waitFor(() => folkmoot.rpc(use), { describe: 'both do as they are told' });
     const listed = await ask(async (client) => {
       const { keys: found, responses } = await client.listKeys();
       return responses === 2 ? found : undefined;
@@ -57,15 +57,15 @@ describeWithPeers('the directory of an agent', (peer) => {
       [first, 2],
       [second, 2],
     ]);
-    await ours.rpc((client) => client.updateTags({ role: 'db' }, ['dc']));
+    await folkmoot.rpc((client) => client.updateTags({ role: 'db' }, ['dc']));
     await ask((client) => client.installKey(third));
     await ask((client) => client.useKey(third));
     await ask((client) => client.removeKey(first));
     await sees(friend, { role: 'db' });
     expect(JSON.parse(await readFile(config.keyring_file, 'utf8'))).toEqual([third, second]);
     await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
-    ours.signal('SIGTERM');
-    expect(await ours.exitCode()).toBe(1);
+    folkmoot.signal('SIGTERM');
+    expect(await folkmoot.exitCode()).toBe(1);
 
     const again = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
     await waitFor(() => again.log.includes('Restored 1 tag(s)'));

@@ -22,7 +22,7 @@ describeWithPeers(
   'a benchmark',
   () => {
     it('gives a table of Go agents and Folkmoot, with ratios', async () => {
-      const { stdout } = await bench('join', '--quick', '--kinds', 'go,ours');
+      const { stdout } = await bench('join', '--quick', '--kinds', 'go,folkmoot');
       expect(stdout).toMatch(
         /\| N = 3, local \| all see all, ms \|( [\d.,]+ \|){2} \*\*[\d.]+\*\* \|/,
       );

@@ -1,4 +1,4 @@
-/** Every subcommand of `serf` and `folkmoot`, each at a Go agent and at one of ours: four times the same words. */
+/** Every subcommand of `serf` and `folkmoot`, each at a Go agent and at a Folkmoot agent: four times the same words. */
 // @module-tag long
 
 import { fileURLToPath } from 'node:url';
@@ -9,7 +9,7 @@ import { Child } from '../support/child.ts';
 import { Crew } from '../support/crew.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
-import { runGoSubcommand, runOurSubcommand } from '../support/run-subcommand.ts';
+import { runGoSubcommand, runFolkmootSubcommand } from '../support/run-subcommand.ts';
 import type { SubcommandOutcome } from '../support/run-subcommand.ts';
 import {
   authKey,
@@ -33,20 +33,20 @@ const everyByte: Compared = ({ exactText }) => exactText;
 /** Counters and versions are each process's own. */
 const withoutNumbers: Compared = ({ exactText }) =>
   exactText.replaceAll(/version"?( =|:) .*/g, 'version').replaceAll(/\d+/g, '0');
-/** Wrong use: `serf` goes on with its help, ours with where to find it. */
+/** Wrong use: `serf` goes on with its help, Folkmoot with where to find it. */
 const firstLine: Compared = ({ stdout, stderr }) => (stdout + stderr).split('\n', 1);
-/** Refused by an agent: ours says Serf's words, and after them what to do. */
+/** Refused by an agent: Folkmoot says Serf's words, and after them what to do. */
 const refusal: Compared = ({ text }, reference) => {
   const words = lineOf(reference.text, /^Error .*/m);
   return text.split('\n').some((line) => line.startsWith(words)) ? words : text;
 };
-/** Serf's words, line by line; ours goes on with what to do. */
+/** Serf's words, line by line; Folkmoot goes on with what to do. */
 const withRemedy: Compared = ({ text }, reference) => {
   const lines = text.split('\n');
   const isSaid = (words: string): boolean => lines.some((line) => line.startsWith(words));
   return reference.text.split('\n').every(isSaid) ? reference.text : text;
 };
-/** The reason is the system's in Go, and ours says what to do. */
+/** The reason is the system's in Go, and Folkmoot says what to do. */
 const firstWords: Compared = ({ text }) => lineOf(text, /^Error [a-z ]+(?:Serf agent)?(?=:)/m);
 /** Go's parser of flags has its own words, on standard error; see docs/operations/DIFFERENCES.md. */
 const exitCodeAlone: Compared = () => '';
@@ -197,13 +197,13 @@ function differences(said: readonly Said[], compared: Compared): readonly unknow
     .map(({ who, exitCode, text }) => ({ who, exitCode, text, not: reference.text }));
 }
 
-/** Ours writes what went wrong, and nothing else, to standard error. */
+/** Folkmoot writes what went wrong, and nothing else, to standard error. */
 function isOnItsStream({ who, exitCode, stderr }: Said, args: readonly string[]): boolean {
   if (!who.startsWith('folkmoot')) return true;
   return (stderr === '') === (exitCode === 0 && !args.includes('-role=web'));
 }
 
-describeWithPeers('serf and folkmoot, each at a Go agent and at ours', (peer) => {
+describeWithPeers('serf and folkmoot, each at a Go agent and at a Folkmoot agent', (peer) => {
   it('say the same and end the same, for every subcommand, in success and in error', async () => {
     await using crew = new Crew();
     const matrix = await SubcommandMatrix.start(crew, peer);
@@ -225,7 +225,7 @@ describeWithPeers('serf and folkmoot, each at a Go agent and at ours', (peer) =>
   it('count a killed member as left, forget it, follow log and events, and end the agents', async () => {
     await using crew = new Crew();
     const matrix = await SubcommandMatrix.start(crew, peer);
-    const sides: readonly Side[] = [matrix.go, matrix.ours];
+    const sides: readonly Side[] = [matrix.go, matrix.folkmoot];
     const monitors = sides.flatMap(([{ rpcAddress }]) =>
       startMonitors(peer, rpcAddress).map((monitor) => crew.add(monitor)),
     );
@@ -257,7 +257,10 @@ describeWithPeers('serf and folkmoot, each at a Go agent and at ours', (peer) =>
     );
     // Each command makes an agent of each kind leave.
     const outcome = { exitCode: 0, stdout: 'Graceful leave complete\n', stderr: '' };
-    expect(await leave(sides, 1, (args) => runOurSubcommand(args))).toEqual([outcome, outcome]);
+    expect(await leave(sides, 1, (args) => runFolkmootSubcommand(args))).toEqual([
+      outcome,
+      outcome,
+    ]);
     const bySerf = (args: readonly string[]): Promise<SubcommandOutcome> =>
       runGoSubcommand(peer.binary, args);
     expect(await leave(sides, 0, bySerf)).toEqual([outcome, outcome]);

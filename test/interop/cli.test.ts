@@ -20,7 +20,7 @@ interface Outcome {
   readonly stderr: string;
 }
 
-function runOurs(agent: GoAgent, args: readonly string[]): Promise<Outcome> {
+function runFolkmoot(agent: GoAgent, args: readonly string[]): Promise<Outcome> {
   const env = { ...process.env, FOLKMOOT_RPC_ADDR: agent.rpcAddress };
   return new Promise((resolve, reject) => {
     const all = [program, ...args];
@@ -33,7 +33,7 @@ function runOurs(agent: GoAgent, args: readonly string[]): Promise<Outcome> {
   });
 }
 
-describeWithPeers('our command line', (peer) => {
+describeWithPeers('Folkmoot’s command line', (peer) => {
   it('says that a query is dispatched before anybody has answered', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'a' }));
@@ -61,7 +61,7 @@ describeWithPeers('our command line', (peer) => {
       /^Event Info:\n\tEvent: "user"\n\tLTime: \d+\n\tName: "deploy"\n\tPayload: \[\]byte\{0x34, 0x66, 0x32, 0x61\}\n\tCoalesce: false$/m;
     await waitFor(
       async () => {
-        await runOurs(agent, ['event', '-coalesce=false', 'deploy', '4f2a']);
+        await runFolkmoot(agent, ['event', '-coalesce=false', 'deploy', '4f2a']);
         // The lines of one event may come one by one: what counts is that all are there.
         return [stopped, orphaned].every((child) => shown.test(child.text()));
       },

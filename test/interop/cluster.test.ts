@@ -1,4 +1,4 @@
-/** Go agents and nodes of ours in one cluster: everybody sees everybody, whoever joined whom. */
+/** Go agents and Folkmoot nodes in one cluster: everybody sees everybody, whoever joined whom. */
 // @module-tag long
 
 import { randomBytes } from 'node:crypto';
@@ -22,14 +22,14 @@ interface Setting {
 
 /** Who joins whom: pairs of joiner and joined. */
 const joinOrders = {
-  'ours join the Go agents': [
+  'Folkmoot nodes join the Go agents': [
     ['go-2', 'go-1'],
     ['go-3', 'go-1'],
     ['our-1', 'go-1'],
     ['our-2', 'go-2'],
     ['our-3', 'go-3'],
   ],
-  'the Go agents join ours': [
+  'the Go agents join Folkmoot nodes': [
     ['our-2', 'our-1'],
     ['our-3', 'our-1'],
     ['go-1', 'our-1'],
@@ -55,15 +55,15 @@ const joinOrders = {
 const inTurn = 'they join in turn';
 
 const settings: readonly Setting[] = [
-  { profile: 'lan', ip: '127.0.0.1', keyBytes: 0, joins: 'ours join the Go agents' },
-  { profile: 'lan', ip: '127.0.0.1', keyBytes: 0, joins: 'the Go agents join ours' },
+  { profile: 'lan', ip: '127.0.0.1', keyBytes: 0, joins: 'Folkmoot nodes join the Go agents' },
+  { profile: 'lan', ip: '127.0.0.1', keyBytes: 0, joins: 'the Go agents join Folkmoot nodes' },
   { profile: 'lan', ip: '127.0.0.1', keyBytes: 0, joins: 'two clusters become one' },
   { profile: 'lan', ip: '127.0.0.1', keyBytes: 32, joins: inTurn },
   { profile: 'lan', ip: '::1', keyBytes: 0, joins: inTurn },
-  { profile: 'lan', ip: '::1', keyBytes: 16, joins: 'the Go agents join ours' },
+  { profile: 'lan', ip: '::1', keyBytes: 16, joins: 'the Go agents join Folkmoot nodes' },
   { profile: 'local', ip: '127.0.0.1', keyBytes: 0, joins: inTurn },
-  { profile: 'local', ip: '127.0.0.1', keyBytes: 24, joins: 'the Go agents join ours' },
-  { profile: 'local', ip: '::1', keyBytes: 0, joins: 'ours join the Go agents' },
+  { profile: 'local', ip: '127.0.0.1', keyBytes: 24, joins: 'the Go agents join Folkmoot nodes' },
+  { profile: 'local', ip: '::1', keyBytes: 0, joins: 'Folkmoot nodes join the Go agents' },
   { profile: 'local', ip: '::1', keyBytes: 32, joins: inTurn },
 ];
 
@@ -72,7 +72,7 @@ const newerSettings = settings.filter(
   ({ profile, keyBytes }) => (profile === 'lan') === (keyBytes === 0),
 );
 
-describeWithPeers('three Go agents and three nodes of ours', (peer) => {
+describeWithPeers('three Go agents and three Folkmoot nodes', (peer) => {
   it.each(peer.id === 'debian' ? settings : newerSettings)(
     'all see all six: $profile, $ip, key of $keyBytes bytes, $joins',
     async (setting) => {
@@ -80,26 +80,29 @@ describeWithPeers('three Go agents and three nodes of ours', (peer) => {
       await using crew = new Crew();
       const host = crew.add(await startHost());
       const agents: GoAgent[] = [];
-      const ours: OurNode[] = [];
+      const folkmootNodes: OurNode[] = [];
       for (const index of [1, 2, 3]) {
         agents.push(crew.add(await startGo(peer, `go-${index}`, setting, encrypt)));
         const { profile, ip } = setting;
         const name = `our-${index}`;
         const options = { name, ip, profile, tags: tagsOf(name), encryptKey: encrypt };
-        ours.push(await host.createNode(options));
+        folkmootNodes.push(await host.createNode(options));
       }
-      const everybody = [...agents, ...ours];
+      const everybody = [...agents, ...folkmootNodes];
       const named = new Map(everybody.map((member) => [member.name, member]));
       for (const [joiner, joined] of joinOrders[setting.joins]) {
         await named.get(joiner)?.join(named.get(joined)?.address ?? '');
       }
       // Gossip that a member missed waits for a push/pull, with Go agents alone too.
       await allSee(everybody, aliveView(everybody), 90_000);
-      for (const our of ours) {
-        expect((await our.events()).filter((event) => !event.startsWith('member-join'))).toEqual(
-          [],
-        );
-        expect(await our.stats()).toMatchObject({ encrypted: encrypt !== undefined, failed: 0 });
+      for (const folkmoot of folkmootNodes) {
+        expect(
+          (await folkmoot.events()).filter((event) => !event.startsWith('member-join')),
+        ).toEqual([]);
+        expect(await folkmoot.stats()).toMatchObject({
+          encrypted: encrypt !== undefined,
+          failed: 0,
+        });
       }
       for (const go of agents) expect(go.log).not.toMatch(/EventMemberFailed|onflict/);
     },

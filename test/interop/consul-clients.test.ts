@@ -1,4 +1,4 @@
-/** Clients of Consul do the same with an agent of ours as with one of Consul. */
+/** Clients of Consul do the same with a Folkmoot agent as with one of Consul. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -13,7 +13,7 @@ import { chromium, expectSeen, openBrowser } from '../support/browser.ts';
 import { Child } from '../support/child.ts';
 import { ConsulServer } from '../support/consul-server.ts';
 import { Crew } from '../support/crew.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
@@ -35,7 +35,7 @@ const agents = ['Folkmoot', ...(consul === '' ? [] : ['Consul'])];
 
 beforeAll(async () => {
   const http = `127.0.0.1:${await freePort('127.0.0.1')}`;
-  crew.add(await startOurAgent({ name: 'n1', flags: [`-http-addr=${http}`] }));
+  crew.add(await startFolkmootAgent({ name: 'n1', flags: [`-http-addr=${http}`] }));
   addresses.set('Folkmoot', http);
   if (consul === '') return;
   const { port } = crew.add(await ConsulServer.start({ name: 'n1', open: true }));
@@ -235,7 +235,7 @@ describe.concurrent('who looks on', () => {
     },
   );
 
-  /** Has the files of Consul's agent, and the data of ours. */
+  /** Has the files of Consul's agent, and the data of the Folkmoot agent. */
   const proxy = createServer((request, response) => {
     const { url = '/', method, headers } = request;
     const [host, port] = addressOf(url.startsWith('/v1/') ? 'Folkmoot' : 'Consul').split(':');

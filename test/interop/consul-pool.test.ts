@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 
 import { Child } from '../support/child.ts';
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { freePort } from '../support/ports.ts';
 import { offeringProcess, resolved } from '../support/registry-contract.ts';
 import { folderUntil } from '../support/temporary-folder.ts';
@@ -84,7 +84,7 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
 
   it('follows the life of an agent, which is the same node after a restart', async () => {
     const config = { consul_datacenter: 'dc1', encrypt_key: encryptKey };
-    await using agent = await startOurAgent({ name: 'db-1', config, flags: [`-join=${lan}`] });
+    await using agent = await startFolkmootAgent({ name: 'db-1', config, flags: [`-join=${lan}`] });
     await becomes('db-1', 'passing');
     const before = await consul.get('catalog/node/db-1');
     await agent.kill();

@@ -17,7 +17,7 @@ import { openRelay } from '../support/relay.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { Peer } from '../support/peers.ts';
 
-/** Both of ours stand behind a relay, so the way between them leads through both. */
+/** Both Folkmoot nodes stand behind a relay, so the way between them leads through both. */
 const ways = [
   { a: 'go', b: 'our-1', rttMsMin: 40 },
   { a: 'go', b: 'our-2', rttMsMin: 80 },
@@ -37,13 +37,13 @@ type Judge = (
 /** Waits until `judge` accepts each member's estimate of each round trip. */
 export async function learnDistances(peer: Peer, judge: Judge): Promise<void> {
   await using go = await startGoAgent({ peer, name: 'go', profile: 'local' });
-  await using our1 = await startDistant('our-1', 40);
-  await using our2 = await startDistant('our-2', 80);
-  for (const { runtime } of [our1, our2]) {
+  await using folkmoot1 = await startDistant('our-1', 40);
+  await using folkmoot2 = await startDistant('our-2', 80);
+  for (const { runtime } of [folkmoot1, folkmoot2]) {
     const target = { ip: '127.0.0.1', port: go.port };
     await runtime.command({ kind: 'join', targets: [target], ignoreOld: false });
   }
-  const nodes = { 'our-1': our1, 'our-2': our2 };
+  const nodes = { 'our-1': folkmoot1, 'our-2': folkmoot2 };
   await waitFor(
     async () => {
       const truths = await Promise.all(
@@ -55,14 +55,14 @@ export async function learnDistances(peer: Peer, judge: Judge): Promise<void> {
       );
       for (const { a, b, rtt, rttMsMin } of truths) {
         judge(await goEstimate(go, a, b), { rtt, rttMsMin }, `${a}, ${b} by go`);
-        judge(rttMs(our1.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-1`);
-        judge(rttMs(our2.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-2`);
+        judge(rttMs(folkmoot1.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-1`);
+        judge(rttMs(folkmoot2.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-2`);
       }
       return true;
     },
     { describe: 'all estimates are right', deadlineMs: 150_000, everyMs: 1_000 },
   );
-  expect(await our1.runtime.stats()).toMatchObject({ coordinateResets: 0 });
+  expect(await folkmoot1.runtime.stats()).toMatchObject({ coordinateResets: 0 });
   expect(await go.serf('info')).toMatch(/coordinate_resets = 0/);
 }
 
@@ -72,7 +72,7 @@ async function goEstimate(go: GoAgent, a: string, b: string): Promise<number> {
   return Number(/rtt: (?<ms>[\d.]+) ms/.exec(said)?.groups?.['ms'] ?? NaN);
 }
 
-/** A node of ours that every packet takes `delayMs` to. */
+/** A Folkmoot node that every packet takes `delayMs` to. */
 async function startDistant(name: string, delayMs: number): Promise<DistantNode> {
   const port = await freePort('127.0.0.1');
   const relay = await openRelay({ packet: () => [delayMs] });

@@ -1,4 +1,4 @@
-/** Programs that ask DNS, set up by the lines of docs/reference/DNS.md, at an agent of ours and at Consul's. */
+/** Programs that ask DNS, set up by the lines of docs/reference/DNS.md, at a Folkmoot agent and at Consul's. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -12,7 +12,7 @@ import { Child } from '../support/child.ts';
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
 import { Crew } from '../support/crew.ts';
 import { hasLoopbackRange } from '../support/host.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { linesOf } from '../support/page-lines.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { hasNamespaces } from '../support/peers.ts';
@@ -41,11 +41,11 @@ async function setUp(startAgent: () => Promise<void>): Promise<void> {
   await startAgent();
 }
 
-async function startOurs(): Promise<void> {
+async function startFolkmoot(): Promise<void> {
   const service = { service: 'web', port: ports.web };
   const other = { ...service, id: 'web-2', address: addresses[1], tags: ['v1'], weight: 3 };
   crew.add(
-    await startOurAgent({
+    await startFolkmootAgent({
       name: 'n1',
       flags: [`-dns-addr=127.0.0.1:${ports.dns}`, '-dns-domain=folkmoot', '-dns-domain=consul'],
       config: { services: [service, other] },
@@ -70,7 +70,7 @@ async function startConsul(): Promise<void> {
 
 /** `zoneOf`: what the names in answers end in. Consul has its datacenter there, and always its first domain. */
 const agents = [
-  { name: 'Folkmoot', startAgent: startOurs, zoneOf: (domain: string) => domain, skip: false },
+  { name: 'Folkmoot', startAgent: startFolkmoot, zoneOf: (domain: string) => domain, skip: false },
   {
     name: 'Consul',
     startAgent: startConsul,

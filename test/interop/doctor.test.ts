@@ -12,8 +12,8 @@ import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { createNetwork } from '../support/namespaces.ts';
 import type { NamespaceHost } from '../support/namespaces.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers, hasNamespaces } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -22,7 +22,7 @@ const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.ur
 const port = 7_946;
 
 interface Patient {
-  readonly agent: OurAgent;
+  readonly agent: FolkmootAgent;
   readonly host: NamespaceHost;
 }
 
@@ -48,7 +48,7 @@ class Ward {
     const join = index === 0 ? [] : [`-retry-join=${this.at(0).ip}:${port}`, '-retry-interval=1s'];
     const { prefix } = host;
     const name = `n${index}`;
-    const agent = await startOurAgent({ name, prefix, flags: [bind, ...join, ...flags] });
+    const agent = await startFolkmootAgent({ name, prefix, flags: [bind, ...join, ...flags] });
     return { agent: this.crew.add(agent), host };
   }
 

@@ -1,4 +1,4 @@
-/** User events between Go agents and nodes of ours: everywhere, once each. */
+/** User events between Go agents and Folkmoot nodes: everywhere, once each. */
 
 import { expect, it } from 'vitest';
 import { at } from '../integration/node/embedded.ts';
@@ -7,7 +7,7 @@ import {
   expectAllHear,
   startGoHearer,
   startMixedCluster,
-  startOurHearer,
+  startFolkmootHearer,
 } from '../support/mixed-cluster.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { sendAtPace } from '../support/traffic.ts';
@@ -21,16 +21,16 @@ const eventsEach = 200;
  */
 const everyMs = 66;
 
-describeWithPeers('two Go agents and two nodes of ours', (peer) => {
+describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
   it('hear two hundred events in a row from each side, each once, with their payloads', async () => {
     await using crew = new Crew();
-    const { agents, ours, hearers } = await startMixedCluster(crew, { peer });
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
     const [go1] = agents;
-    const [our1] = ours;
+    const [folkmoot1] = folkmootNodes;
     const sent: string[] = [];
     await Promise.all([
       sendAtPace(eventsEach, everyMs, async (count) => {
-        await our1.emit('from-our', `${count} ü☃`);
+        await folkmoot1.emit('from-our', `${count} ü☃`);
         sent.push(`from-our ${count} ü☃`);
       }),
       sendAtPace(eventsEach, everyMs, async (count) => {
@@ -39,22 +39,22 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
       }),
     ]);
     await expectAllHear(hearers, sent);
-    const fromOur = sent.filter((line) => line.startsWith('from-our'));
-    const first = hearers.find(({ name }) => name === our1.name)?.heard() ?? [];
-    expect(first.filter((line) => line.startsWith('from-our'))).toEqual(fromOur);
+    const fromFolkmoot = sent.filter((line) => line.startsWith('from-our'));
+    const first = hearers.find(({ name }) => name === folkmoot1.name)?.heard() ?? [];
+    expect(first.filter((line) => line.startsWith('from-our'))).toEqual(fromFolkmoot);
   }); // TestSerf_eventsUser
 
   it('hear two hundred events in a row that may be coalesced, of a name each, each once', async () => {
     await using crew = new Crew();
-    const { agents, ours, hearers } = await startMixedCluster(crew, { peer });
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
     const [, go2] = agents;
-    const [, our2] = ours;
+    const [, folkmoot2] = folkmootNodes;
     const coalesce: boolean[] = [];
-    our2.event$.subscribe((event) => coalesce.push(event.coalesce));
+    folkmoot2.event$.subscribe((event) => coalesce.push(event.coalesce));
     const sent: string[] = [];
     await Promise.all([
       sendAtPace(eventsEach, everyMs, async (count) => {
-        await our2.emit(`our-${count}`, `${count}`, { coalesce: true });
+        await folkmoot2.emit(`our-${count}`, `${count}`, { coalesce: true });
         sent.push(`our-${count} ${count}`);
       }),
       sendAtPace(eventsEach, everyMs, async (count) => {
@@ -69,7 +69,7 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
 
   it('the Go agents deliver only the latest of a burst of coalescable events with one name', async () => {
     await using crew = new Crew();
-    const { ours, hearers } = await startMixedCluster(crew, { peer });
+    const { folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
     const agents = hearers.filter(({ name }) => name.startsWith('go'));
     const told: number[] = [];
     // Of events that came by a push/pull a Go agent does not know that it may coalesce them: a burst that
@@ -77,7 +77,9 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
     for (const name of ['burst-1', 'burst-2', 'burst-3']) {
       const counts = Array.from({ length: 20 }, (_, index) => `${index + 1}`);
       // Not one after the other: on a busy machine that would be no burst.
-      await Promise.all(counts.map((count) => ours[0].emit(name, count, { coalesce: true })));
+      await Promise.all(
+        counts.map((count) => folkmootNodes[0].emit(name, count, { coalesce: true })),
+      );
       for (const agent of agents) {
         await waitFor(() => agent.heard().includes(`${name} 20`), {
           describe: `${agent.name} hears the last of ${name}`,
@@ -92,21 +94,21 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
 
   it('replay earlier events to a late joiner, Go agent or Folkmoot, unless it ignores them', async () => {
     await using crew = new Crew();
-    const { agents, ours, hearers } = await startMixedCluster(crew, { peer });
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
     const sent = ['old 1', 'old 2', 'old 3', 'old 4'];
-    for (const count of [1, 2]) await ours[0].emit('old', `${count}`);
+    for (const count of [1, 2]) await folkmootNodes[0].emit('old', `${count}`);
     for (const count of [3, 4]) {
       await agents[0].emit('old', `${count}`);
     }
     await expectAllHear(hearers, sent);
     const lateGo = await startGoHearer(crew, 'go-late', { peer });
-    const late = await startOurHearer(crew, 'our-late', {});
-    const fresh = await startOurHearer(crew, 'our-fresh', {});
-    await lateGo.agent.serf('join', '-replay', at(ours[1]));
+    const late = await startFolkmootHearer(crew, 'our-late', {});
+    const fresh = await startFolkmootHearer(crew, 'our-fresh', {});
+    await lateGo.agent.serf('join', '-replay', at(folkmootNodes[1]));
     await late.node.join([agents[1].address]);
     await fresh.node.join([agents[1].address], { ignoreOld: true });
     await expectAllHear([late, lateGo], sent);
-    await ours[0].emit('new', '5');
+    await folkmootNodes[0].emit('new', '5');
     await expectAllHear([fresh], ['new 5']);
     await expectAllHear([late, lateGo, ...hearers], [...sent, 'new 5']);
   }); // TestSerf_Join_IgnoreOld

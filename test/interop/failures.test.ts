@@ -15,17 +15,17 @@ import { waitFor } from '../support/wait-for.ts';
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('a Go agent that is killed has failed for all, and is alive again for all once restarted', async () => {
     await using crew = new Crew();
-    const { go1, go2, our1, our2 } = await startCluster(crew, peer);
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
     await go2.kill();
-    await allSeeStatus([go1, our1, our2], 'go-2', 'failed');
-    await our1.hears('member-failed go-2');
-    await our2.hears('member-failed go-2');
+    await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'failed');
+    await folkmoot1.hears('member-failed go-2');
+    await folkmoot2.hears('member-failed go-2');
 
     await go2.start();
-    await go2.join(our1.address);
-    await allSee([go1, go2, our1, our2], aliveView([go1, go2, our1, our2]));
-    await expectNoConflict([go1, go2], [our1, our2]);
-    expect(await eventsAbout(our1, 'go-2')).toEqual([
+    await go2.join(folkmoot1.address);
+    await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
+    await expectNoConflict([go1, go2], [folkmoot1, folkmoot2]);
+    expect(await eventsAbout(folkmoot1, 'go-2')).toEqual([
       'member-join',
       'member-failed',
       'member-join',
@@ -34,16 +34,16 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 
   it('a Folkmoot node that is killed has failed for all, and is alive again for all once restarted', async () => {
     await using crew = new Crew();
-    const { go1, go2, our1, our2, our2Options } = await startCluster(crew, peer);
-    await our2.host.kill();
-    await allSeeStatus([go1, go2, our1], 'our-2', 'failed');
-    await our1.hears('member-failed our-2');
+    const { go1, go2, folkmoot1, folkmoot2, our2Options } = await startCluster(crew, peer);
+    await folkmoot2.host.kill();
+    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
+    await folkmoot1.hears('member-failed our-2');
 
     const again = crew.add(await startOurNode(our2Options));
     await again.join(go1.address);
-    await allSee([go1, go2, our1, again], aliveView([go1, go2, our1, again]));
-    await expectNoConflict([go1, go2], [our1, again]);
-    expect(await eventsAbout(our1, 'our-2')).toEqual([
+    await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
+    await expectNoConflict([go1, go2], [folkmoot1, again]);
+    expect(await eventsAbout(folkmoot1, 'our-2')).toEqual([
       'member-join',
       'member-failed',
       'member-join',
@@ -52,12 +52,12 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 
   it('a Folkmoot node that comes back without joining is found by the Go agents', async () => {
     await using crew = new Crew();
-    const { go1, go2, our1, our2, our2Options } = await startCluster(crew, peer);
-    await our2.host.kill();
-    await allSeeStatus([go1, go2, our1], 'our-2', 'failed');
+    const { go1, go2, folkmoot1, folkmoot2, our2Options } = await startCluster(crew, peer);
+    await folkmoot2.host.kill();
+    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
     const again = crew.add(await startOurNode(our2Options));
-    await allSee([go1, go2, our1, again], aliveView([go1, go2, our1, again]), 60_000);
-    await expectNoConflict([go1, go2], [our1, again]);
+    await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]), 60_000);
+    await expectNoConflict([go1, go2], [folkmoot1, again]);
   });
 
   it.each(['go-2', 'our-2'])(
@@ -65,20 +65,22 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     async (name) => {
       await using crew = new Crew();
       const cluster = await startCluster(crew, peer);
-      const { go1, go2, our1, our2 } = cluster;
-      const paused = name === 'go-2' ? go2 : our2.host;
+      const { go1, go2, folkmoot1, folkmoot2 } = cluster;
+      const paused = name === 'go-2' ? go2 : folkmoot2.host;
       paused.signal('SIGSTOP');
-      await waitFor(async () => (await our1.suspicions()).includes(`member-suspect ${name}`), {
+      await waitFor(async () => (await folkmoot1.suspicions()).includes(`member-suspect ${name}`), {
         describe: `our-1 suspects ${name}`,
         everyMs: 20,
       });
       paused.signal('SIGCONT');
-      await waitFor(async () => (await our1.suspicions()).includes(`member-refuted ${name}`), {
+      await waitFor(async () => (await folkmoot1.suspicions()).includes(`member-refuted ${name}`), {
         describe: `our-1 hears that ${name} refutes`,
       });
-      await allSee([go1, go2, our1, our2], aliveView([go1, go2, our1, our2]));
-      for (const our of [our1, our2]) {
-        expect(await our.events()).not.toContainEqual(expect.stringContaining('member-failed'));
+      await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
+      for (const folkmoot of [folkmoot1, folkmoot2]) {
+        expect(await folkmoot.events()).not.toContainEqual(
+          expect.stringContaining('member-failed'),
+        );
       }
       for (const go of [go1, go2]) expect(go.log).not.toContain('EventMemberFailed');
     },
@@ -88,8 +90,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 interface Cluster {
   readonly go1: GoAgent;
   readonly go2: GoAgent;
-  readonly our1: OurNode;
-  readonly our2: OurNode;
+  readonly folkmoot1: OurNode;
+  readonly folkmoot2: OurNode;
   /** What starts `our2` again: same name, address and tags. */
   readonly our2Options: OurNodeOptions;
 }
@@ -101,17 +103,17 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const go2 = crew.add(
     await startGoAgent({ peer, config, name: 'go-2', tags: { role: 'b' }, join: [go1.address] }),
   );
-  const our1 = crew.add(await startOurNode({ name: 'our-1' }));
-  const our2 = crew.add(await startOurNode({ name: 'our-2', tags: { role: 'd' } }));
-  await our1.join(go1.address);
-  await our2.join(our1.address);
-  await allSee([go1, go2, our1, our2], aliveView([go1, go2, our1, our2]));
-  const our2Options = { name: 'our-2', port: our2.port, tags: our2.tags };
-  return { go1, go2, our1, our2, our2Options };
+  const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
+  const folkmoot2 = crew.add(await startOurNode({ name: 'our-2', tags: { role: 'd' } }));
+  await folkmoot1.join(go1.address);
+  await folkmoot2.join(folkmoot1.address);
+  await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
+  const our2Options = { name: 'our-2', port: folkmoot2.port, tags: folkmoot2.tags };
+  return { go1, go2, folkmoot1, folkmoot2, our2Options };
 }
 
-async function eventsAbout(our: OurNode, name: string): Promise<readonly string[]> {
-  const events = await our.events();
+async function eventsAbout(folkmoot: OurNode, name: string): Promise<readonly string[]> {
+  const events = await folkmoot.events();
   return events
     .filter((event) => event.endsWith(` ${name}`))
     .map((event) => event.split(' ')[0] ?? '');
@@ -119,11 +121,11 @@ async function eventsAbout(our: OurNode, name: string): Promise<readonly string[
 
 async function expectNoConflict(
   agents: readonly GoAgent[],
-  ours: readonly OurNode[],
+  folkmootNodes: readonly OurNode[],
 ): Promise<void> {
   for (const go of agents) expect(go.log).not.toMatch(/onflict/);
-  for (const our of ours) {
-    const texts = (await our.log()).map(({ text }) => text);
+  for (const folkmoot of folkmootNodes) {
+    const texts = (await folkmoot.log()).map(({ text }) => text);
     expect(texts).not.toContainEqual(expect.stringMatching(/onflict/));
   }
 }

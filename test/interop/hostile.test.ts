@@ -20,16 +20,16 @@ import { waitFor } from '../support/wait-for.ts';
 const key = Buffer.alloc(32, 1).toString('base64');
 const otherKey = Buffer.alloc(32, 2).toString('base64');
 
-describeWithPeers('a node of ours that does not fit in', (peer) => {
+describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   it.each([
-    { what: 'another key', go: key, our: otherKey },
-    { what: 'no key', go: key, our: undefined },
-    { what: 'a key that Go has not', go: undefined, our: key },
-  ])('with $what neither joins nor is joined, says so, and lives', async ({ go, our }) => {
+    { what: 'another key', go: key, folkmoot: otherKey },
+    { what: 'no key', go: key, folkmoot: undefined },
+    { what: 'a key that Go has not', go: undefined, folkmoot: key },
+  ])('with $what neither joins nor is joined, says so, and lives', async ({ go, folkmoot }) => {
     await using crew = new Crew();
     const encrypt = go === undefined ? {} : { encrypt: go };
     const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
-    const node = crew.add(await startOurNode({ name: 'our', encryptKey: our }));
+    const node = crew.add(await startOurNode({ name: 'our', encryptKey: folkmoot }));
     const error = await errorOf(node.join(agent.address));
     expect(error).toMatchObject({ code: 'ERR_JOIN' });
     expect(error.message).toContain(agent.address);
@@ -55,9 +55,9 @@ describeWithPeers('a node of ours that does not fit in', (peer) => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
     const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
-    const our1 = crew.add(await startOurNode({ name: 'our-1' }));
-    await our1.join(go1.address);
-    await allSee([go1, go2, our1], aliveView([go1, go2, our1]));
+    const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
+    await folkmoot1.join(go1.address);
+    await allSee([go1, go2, folkmoot1], aliveView([go1, go2, folkmoot1]));
     const second = crew.add(await startOurNode({ name: 'go-2' }));
     await go1.join(second.address);
     expect(await second.closed()).toMatchObject({
@@ -65,22 +65,22 @@ describeWithPeers('a node of ours that does not fit in', (peer) => {
       error: { code: 'ERR_NAME_CONFLICT' },
     });
     expect(await second.state()).toBe('shutdown');
-    await allSee([go1, go2, our1], aliveView([go1, go2, our1]));
+    await allSee([go1, go2, folkmoot1], aliveView([go1, go2, folkmoot1]));
   });
 
   it('keeps its name against a Go agent that comes later', async () => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const our1 = crew.add(await startOurNode({ name: 'our-1' }));
-    const our2 = crew.add(await startOurNode({ name: 'our-2' }));
-    await our1.join(go1.address);
-    await our2.join(go1.address);
-    await allSee([go1, our1, our2], aliveView([go1, our1, our2]));
+    const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
+    const folkmoot2 = crew.add(await startOurNode({ name: 'our-2' }));
+    await folkmoot1.join(go1.address);
+    await folkmoot2.join(go1.address);
+    await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
     const second = crew.add(await startGoAgent({ peer, name: 'our-2' }));
     await second.join(go1.address);
     await waitFor(() => second.hasEnded, { describe: 'the second our-2 gives up' });
-    await allSee([go1, our1, our2], aliveView([go1, our1, our2]));
-    expect(await our2.state()).toBe('alive');
+    await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
+    expect(await folkmoot2.state()).toBe('alive');
   });
 });
 

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 
 import { embed } from '../integration/node/embedded.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { RunningSubcommand } from '../support/running-subcommand.ts';
 import { etcdAccess } from '../support/server-worlds.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -25,7 +25,7 @@ const { status, version, reason } = etcdPeer ?? {};
 describe.skipIf(status !== 'ready')(`beside etcd (${version ?? reason ?? 'not set up'})`, () => {
   it('a key has one owner on both sides of two mirrors, also after a restart without a name', async () => {
     await using etcd = await EtcdServer.start();
-    await using agent = await startOurAgent({ name: 'agent', flags: ['-registry'] });
+    await using agent = await startFolkmootAgent({ name: 'agent', flags: ['-registry'] });
     await using node = await embed('log-1', { seeds: [agent.address] });
     const connect = (name?: string): Promise<Registry> =>
       connectEtcd({

@@ -1,4 +1,4 @@
-/** One keyring file, read and written by Go agents and by ours. */
+/** One keyring file, read and written by Go agents and by Folkmoot. */
 
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** Keys of a cluster of Go agents and nodes of ours, rotated from either side while events flow. */
+/** Keys of a cluster of Go agents and Folkmoot nodes, rotated from either side while events flow. */
 // @module-tag long
 
 import { randomBytes } from 'node:crypto';
@@ -13,8 +13,8 @@ import { describeWithPeers } from '../support/peers.ts';
 import { startTraffic } from '../support/traffic.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-/** Ten events a second from ours and five from a Go agent, as long as a rotation takes. */
-const everyMs = { our: 100, go: 200 };
+/** Ten events a second from Folkmoot and five from a Go agent, as long as a rotation takes. */
+const everyMs = { folkmoot: 100, go: 200 };
 
 interface Rotation {
   install(key: string): Promise<unknown>;
@@ -36,7 +36,7 @@ function byGo(agent: GoAgent): Rotation {
   };
 }
 
-function byOurs({ keys }: FolkmootNode): Rotation {
+function byFolkmoot({ keys }: FolkmootNode): Rotation {
   return {
     install: (key) => untilDone(() => keys.install(key)),
     use: (key) => untilDone(() => keys.use(key)),
@@ -44,15 +44,15 @@ function byOurs({ keys }: FolkmootNode): Rotation {
   };
 }
 
-describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours', (peer) => {
-  it.each(['a Go agent', 'a node of ours'] as const)(
+describeWithPeers('an encrypted cluster of two Go agents and two Folkmoot nodes', (peer) => {
+  it.each(['a Go agent', 'a Folkmoot node'] as const)(
     'changes its key at the wish of %s, and loses no event and no member',
     async (who) => {
       await using crew = new Crew();
       const [oldKey, newKey] = [newKeyText(), newKeyText()];
       const cluster = await startMixedCluster(crew, { peer, encrypt: oldKey });
-      const { agents, ours, hearers } = cluster;
-      const rotation = who === 'a Go agent' ? byGo(agents[0]) : byOurs(ours[0]);
+      const { agents, folkmootNodes, hearers } = cluster;
+      const rotation = who === 'a Go agent' ? byGo(agents[0]) : byFolkmoot(folkmootNodes[0]);
       const traffic = startEvents(cluster);
       await traffic.goesOn();
       await rotation.install(newKey);
@@ -64,7 +64,7 @@ describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours',
       await expectAllHear(hearers, await traffic.stop());
       const expected = { nodes: 4, responses: 4, errors: 0, silent: [], truncated: [] };
       await untilDone(async () =>
-        expect(await ours[1].keys.list()).toMatchObject({
+        expect(await folkmootNodes[1].keys.list()).toMatchObject({
           ...expected,
           keys: new Map([[newKey, 4]]),
           primaryKeys: new Map([[newKey, 4]]),
@@ -75,7 +75,7 @@ describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours',
           new RegExp(`${escaped(newKey)} +\\[4/4\\]`),
         ),
       );
-      for (const node of ours) {
+      for (const node of folkmootNodes) {
         const stats = await node.stats();
         // A thread that gets no CPU time for a whole probe interval is rightly suspected, whatever the keys are.
         const hint = `the thread of ${node.name} did not run for up to ${stats.pausedMsMax} ms`;
@@ -87,9 +87,11 @@ describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours',
   it('reports to both sides which members failed, and why', async () => {
     await using crew = new Crew();
     const key = newKeyText();
-    const { agents, ours } = await startMixedCluster(crew, { peer, encrypt: key });
+    const { agents, folkmootNodes } = await startMixedCluster(crew, { peer, encrypt: key });
     await untilDone(async () => {
-      const error: unknown = await ours[0].keys.remove(key).catch((reason: unknown) => reason);
+      const error: unknown = await folkmootNodes[0].keys
+        .remove(key)
+        .catch((reason: unknown) => reason);
       if (!FolkmootError.is(error)) throw error;
       expect(error).toMatchObject({ code: 'ERR_KEYS', details: { nodes: 4, errors: 4 } });
       const messages = error.details['messages'] as ReadonlyMap<string, string>;
@@ -118,10 +120,10 @@ interface Events {
 }
 
 /** Events from one of each, whose names tell them apart. */
-function startEvents({ agents, ours }: MixedCluster): Events {
+function startEvents({ agents, folkmootNodes }: MixedCluster): Events {
   const sent: string[] = [];
-  const fromOur = startTraffic(everyMs.our, async (count) => {
-    await ours[1].emit('our', `${count}`);
+  const fromFolkmoot = startTraffic(everyMs.folkmoot, async (count) => {
+    await folkmootNodes[1].emit('our', `${count}`);
     sent.push(`our ${count}`);
   });
   const fromGo = startTraffic(everyMs.go, async (count) => {
@@ -134,7 +136,7 @@ function startEvents({ agents, ours }: MixedCluster): Events {
       return waitFor(() => sent.length >= before + 20, { describe: 'events flow' });
     },
     stop: async () => {
-      await Promise.all([fromOur.stop(), fromGo.stop()]);
+      await Promise.all([fromFolkmoot.stop(), fromGo.stop()]);
       return sent;
     },
   };

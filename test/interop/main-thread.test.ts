@@ -46,7 +46,7 @@ function threadTests(peer: Peer): void {
 
     const left = { ...aliveView([go1, go3, watcher, subject]), 'go-2': gone(go2) };
     await allSee([go1, go3, watcher, subject], left);
-    await expectNeverSuspected(subject.name, { agents: [go1, go2, go3], ours: [watcher] });
+    await expectNeverSuspected(subject.name, { agents: [go1, go2, go3], folkmootNodes: [watcher] });
     expect(asLeft(await story(watcher, 'go-2'))).toEqual(asLeft(await story(subject, 'go-2')));
     expect(await story(watcher, 'go-3')).toEqual(await story(subject, 'go-3'));
     expect(await story(subject, 'watcher')).toEqual(['member-join', 'member-update']);
@@ -93,7 +93,7 @@ function asLeft(kinds: readonly string[]): readonly string[] {
 interface Cluster {
   readonly go1: GoAgent;
   readonly go2: GoAgent;
-  /** One of ours that nothing happens to. */
+  /** A Folkmoot node that nothing happens to. */
   readonly watcher: OurNode;
   readonly subject: OurNode;
 }
@@ -106,7 +106,7 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   await watcher.join(go1.address);
   await subject.join(go1.address);
   await allSee([go1, watcher, subject], aliveView([go1, watcher, subject]));
-  // The last to come, so that both of ours see the whole story of it.
+  // The last to come, so that both Folkmoot nodes see the whole story of it.
   const go2 = crew.add(await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }));
   await allSee([go1, go2, watcher, subject], aliveView([go1, go2, watcher, subject]));
   return { go1, go2, watcher, subject };
@@ -114,18 +114,21 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
 
 async function expectNeverSuspected(
   name: string,
-  { agents, ours }: { readonly agents: readonly GoAgent[]; readonly ours: readonly OurNode[] },
+  {
+    agents,
+    folkmootNodes,
+  }: { readonly agents: readonly GoAgent[]; readonly folkmootNodes: readonly OurNode[] },
 ): Promise<void> {
   for (const go of agents) expect(go.log).not.toContain(`Suspect ${name} has failed`);
-  for (const our of ours) {
-    expect(await our.suspicions()).not.toContainEqual(`member-suspect ${name}`);
-    expect(await our.events()).not.toContainEqual(`member-failed ${name}`);
+  for (const folkmoot of folkmootNodes) {
+    expect(await folkmoot.suspicions()).not.toContainEqual(`member-suspect ${name}`);
+    expect(await folkmoot.events()).not.toContainEqual(`member-failed ${name}`);
   }
 }
 
 /** What `member$` told about one member, in order. */
-async function story(our: OurNode, name: string): Promise<readonly string[]> {
-  const events = await our.events();
+async function story(folkmoot: OurNode, name: string): Promise<readonly string[]> {
+  const events = await folkmoot.events();
   return events
     .filter((event) => event.endsWith(` ${name}`))
     .map((event) => event.split(' ')[0] ?? '');

@@ -14,8 +14,8 @@ import { enterScreen, leaveScreen } from '../../src/agent/commands/screen.ts';
 import { Child } from '../support/child.ts';
 import { consulPeer, ConsulServer, consulToken as token } from '../support/consul-server.ts';
 import { Crew } from '../support/crew.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { resolved } from '../support/registry-contract.ts';
 import { RunningSubcommand } from '../support/running-subcommand.ts';
 import { Customer, startShop } from '../support/shop.ts';
@@ -27,7 +27,7 @@ const { status, version, reason } = consulPeer ?? {};
 
 describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not set up'})`, () => {
   let consul: ConsulServer;
-  let agent: OurAgent;
+  let agent: FolkmootAgent;
   /** A program that has its services on Consul. */
   let program: Registry;
   let sides: string;
@@ -35,7 +35,7 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
   beforeAll(async () => {
     [consul, agent] = await Promise.all([
       ConsulServer.start(),
-      startOurAgent({ name: 'a', flags: ['-registry'] }),
+      startFolkmootAgent({ name: 'a', flags: ['-registry'] }),
     ]);
     program = await connectConsul({ url: consul.url, token, name: 'program', ttlMs: 2_000 });
     sides = `-from=gossip -to=consul://127.0.0.1:${consul.port}`;

@@ -63,12 +63,12 @@ describeWithPeers('a script for serf', (peer) => {
   it('says the same when folkmoot is what it calls', async () => {
     await using crew = new Crew();
     const folkmoot = `'${process.execPath}' '${program}'`;
-    const [theirs, ours] = await Promise.all([say(crew, peer.binary), say(crew, folkmoot)]);
+    const [theirs, fromFolkmoot] = await Promise.all([say(crew, peer.binary), say(crew, folkmoot)]);
     // Each was run, and not the one that is installed.
-    expect(ours[0]).toBe(version);
+    expect(fromFolkmoot[0]).toBe(version);
     expect(theirs[0]).not.toBe(version);
     expect(theirs).toContain('web-1 alive');
     expect(theirs.at(-1)).toBe('the agent ended with 0');
-    expect(ours.slice(1)).toEqual(theirs.slice(1));
+    expect(fromFolkmoot.slice(1)).toEqual(theirs.slice(1));
   });
 });

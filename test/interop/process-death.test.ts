@@ -1,4 +1,4 @@
-/** A node of ours that is killed: the Go agents hear of it at once too, and notice nothing of how. */
+/** A Folkmoot node that is killed: the Go agents hear of it at once too, and notice nothing of how. */
 
 import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';
@@ -19,25 +19,25 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     const go2 = crew.add(
       await startGoAgent({ peer, name: 'go-2', profile: 'wan', join: [go1.address] }),
     );
-    const ours = await Promise.all(
+    const folkmootNodes = await Promise.all(
       ['our-1', 'our-2', 'our-3'].map(async (name) =>
         crew.add(await startOurNode({ name, profile })),
       ),
     );
-    for (const our of ours) await our.join(go1.address);
-    const all = [go1, go2, ...ours];
+    for (const folkmoot of folkmootNodes) await folkmoot.join(go1.address);
+    const all = [go1, go2, ...folkmootNodes];
     await allSee(all, aliveView(all));
     // The Go agents stand between them on the ring: they were asked too, and have no tether.
     await waitFor(
       async () => {
-        const stats = await Promise.all(ours.map((our) => our.stats()));
+        const stats = await Promise.all(folkmootNodes.map((folkmoot) => folkmoot.stats()));
         return stats.every(({ tethers }) => tethers >= 2);
       },
-      { describe: 'all of ours hold tethers with both others' },
+      { describe: 'all Folkmoot nodes hold tethers with both others' },
     );
     for (const go of [go1, go2]) expect(complaintsIn(go.log.split('\n'))).toEqual([]);
 
-    await ours[2]?.host.kill();
+    await folkmootNodes[2]?.host.kill();
     for (const go of [go1, go2]) {
       await waitFor(() => go.log.includes('EventMemberFailed: our-3'));
       expect(go.log).not.toContain('suspect timeout reached');

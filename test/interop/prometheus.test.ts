@@ -1,4 +1,4 @@
-/** A real Prometheus, set up by the lines of our pages: it scrapes an agent, and finds services by it. */
+/** A real Prometheus, set up by the lines of the manual: it scrapes an agent, and finds services by it. */
 // @module-tag long
 
 import { writeFile } from 'node:fs/promises';
@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../support/child.ts';
 import { Crew } from '../support/crew.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { linesOf } from '../support/page-lines.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
@@ -51,7 +51,9 @@ describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
     agent = `127.0.0.1:${await freePort('127.0.0.1')}`;
     prometheus = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const services = [{ service: 'web', port: web, tags: ['v1', 'say "hello"\n'] }];
-    crew.add(await startOurAgent({ name, flags: [`-http-addr=${agent}`], config: { services } }));
+    crew.add(
+      await startFolkmootAgent({ name, flags: [`-http-addr=${agent}`], config: { services } }),
+    );
     const here = { '127.0.0.1:8500': agent };
     const [scraped, found] = [
       linesOf('operations/METRICS.md', 'yaml', here),

@@ -1,4 +1,4 @@
-/** Queries between Go agents and nodes of ours, asked and answered each way. */
+/** Queries between Go agents and Folkmoot nodes, asked and answered each way. */
 // @module-tag long
 
 import { defineQuery } from 'folkmoot';
@@ -37,20 +37,20 @@ async function gather(query: RunningQuery<string>): Promise<Readonly<Record<stri
   return answers;
 }
 
-/** All four answer `shout`: ours by a handler, the first Go agent by a script. */
+/** All four answer `shout`: Folkmoot nodes by a handler, the first Go agent by a script. */
 async function startAnswering(crew: Crew, peer: Peer) {
   const handlers = ["query:shout=tr '[:lower:]' '[:upper:]'"];
   const cluster = await startMixedCluster(crew, { peer, handlers });
   const answer = (node: FolkmootNode): void => {
     node.answer(shout, (words, { from }) => `${words.toUpperCase()}, ${from}`);
   };
-  cluster.ours.forEach(answer);
+  cluster.folkmootNodes.forEach(answer);
   return cluster;
 }
 
 const everybody = ['go-1', 'go-2', 'our-1', 'our-2'];
 
-describeWithPeers('queries among two Go agents and two nodes of ours', (peer) => {
+describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) => {
   it('of a Go agent are acknowledged and answered by Folkmoot, according to their filters', async () => {
     await using crew = new Crew();
     const { agents } = await startAnswering(crew, peer);
@@ -75,19 +75,20 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
 
   it('of a Go agent are answered through relays, and count once', async () => {
     await using crew = new Crew();
-    const { agents, ours } = await startAnswering(crew, peer);
+    const { agents, folkmootNodes } = await startAnswering(crew, peer);
     expect(await ask(agents[0], '-relay-factor=3', 'shout', 'hey')).toEqual({
       Acks: everybody,
       Responses: { 'go-1': 'HEY\n', 'our-1': 'HEY, go-1', 'our-2': 'HEY, go-1' },
     });
-    for (const node of ours) expect((await node.stats()).drops).not.toHaveProperty('malformed');
+    for (const node of folkmootNodes)
+      expect((await node.stats()).drops).not.toHaveProperty('malformed');
   });
 
   it('of Folkmoot are acknowledged and answered by Go agents, according to their filters', async () => {
     await using crew = new Crew();
-    const { ours } = await startAnswering(crew, peer);
-    const [our1, our2] = ours;
-    const all = our1.query(shout, 'hey', { requestAck: true, timeoutMs: 5_000 });
+    const { folkmootNodes } = await startAnswering(crew, peer);
+    const [folkmoot1, folkmoot2] = folkmootNodes;
+    const all = folkmoot1.query(shout, 'hey', { requestAck: true, timeoutMs: 5_000 });
     expect(await gather(all)).toEqual({
       'go-1': 'HEY\n',
       'our-1': 'HEY, our-1',
@@ -98,16 +99,16 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
     expect(end).toBe('timeout'); // The second Go agent has no answer.
 
     const filters = { tags: { role: '^g' }, nodes: ['go-1', 'our-1'] };
-    const some = our2.query(shout, 'hey', { ...filters, timeoutMs: 30_000 });
+    const some = folkmoot2.query(shout, 'hey', { ...filters, timeoutMs: 30_000 });
     expect(await gather(some)).toEqual({ 'go-1': 'HEY\n' });
     expect(await some.summary).toMatchObject({ expected: ['go-1'], acks: [], end: 'answered' });
   });
 
   it('of Folkmoot are answered through relays, Go agents among them, and count once', async () => {
     await using crew = new Crew();
-    const { ours } = await startAnswering(crew, peer);
+    const { folkmootNodes } = await startAnswering(crew, peer);
     const options = { relayFactor: 3, requestAck: true, timeoutMs: 5_000 };
-    const query = ours[0].query(shout, 'hey', options);
+    const query = folkmootNodes[0].query(shout, 'hey', options);
     expect(Object.keys(await gather(query)).toSorted()).toEqual(['go-1', 'our-1', 'our-2']);
     const { acks, duplicates } = await query.summary;
     expect(acks.toSorted()).toEqual(everybody);
@@ -117,11 +118,14 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
 
   it('show a Go agent that Folkmoot nodes are reachable, and the reverse', async () => {
     await using crew = new Crew();
-    const { agents, ours } = await startMixedCluster(crew, { peer });
+    const { agents, folkmootNodes } = await startMixedCluster(crew, { peer });
     const said = await agents[0].serf('reachability', '-verbose');
     for (const name of everybody) expect(said).toContain(`Ack from '${name}'`);
     expect(said).toContain('Successfully contacted all live nodes');
-    const ping = ours[0].query('_serf_ping', undefined, { requestAck: true, timeoutMs: 30_000 });
+    const ping = folkmootNodes[0].query('_serf_ping', undefined, {
+      requestAck: true,
+      timeoutMs: 30_000,
+    });
     const { acks, end } = await ping.summary;
     expect({ acks: acks.toSorted(), end }).toEqual({ acks: everybody, end: 'answered' });
   });

@@ -1,4 +1,4 @@
-/** The registry in a cluster with Go agents: ours agree with each owner, and the Go agents notice nothing. */
+/** The registry in a cluster with Go agents: Folkmoot nodes agree with each owner, and the Go agents notice nothing. */
 // @module-tag long
 
 import { randomBytes } from 'node:crypto';
@@ -30,66 +30,68 @@ const infoEveryMs = 400;
 const queues = ['event_queue', 'intent_queue', 'query_queue'] as const;
 const statuses: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
-describeWithPeers('three Go agents and three registries of ours', (peer) => {
+describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   it('agree on every owner through hundreds of changes, of which the Go agents notice nothing', async () => {
     await using crew = new Crew();
     // With keys as well: the side channel is under them like everything else.
     const encrypt = peer.id === 'newer' ? randomBytes(32).toString('base64') : undefined;
-    const { agents, ours } = await startCluster(crew, peer, encrypt);
+    const { agents, folkmootNodes } = await startCluster(crew, peer, encrypt);
     await waitFor(async () => (await queuesOf(agents)).every((length) => length === 0), {
       describe: 'the queues of the Go agents are empty before anything begins',
       deadlineMs: 60_000,
     });
     const before = agents.map(({ log }) => log.length);
-    for (const our of ours) await our.open();
-    await allSee([...agents, ...ours], aliveView([...agents, ...ours]), 60_000);
+    for (const folkmoot of folkmootNodes) await folkmoot.open();
+    await allSee([...agents, ...folkmootNodes], aliveView([...agents, ...folkmootNodes]), 60_000);
 
     const lengths: number[] = [];
     const watch = startTraffic(infoEveryMs, async () => {
       lengths.push(...(await queuesOf(agents)));
     });
-    await Promise.all(ours.map((our, index) => changeAtPace(our, index)));
-    const everything = await agreed(ours);
+    await Promise.all(folkmootNodes.map((folkmoot, index) => changeAtPace(folkmoot, index)));
+    const everything = await agreed(folkmootNodes);
     await watch.stop();
     await expectOutputs(
-      ours[1],
+      folkmootNodes[1],
       everything.find(({ node }) => node === 'our-1'),
     );
 
-    expect(everything.length).toBeGreaterThan(ours.length * 5);
-    expect(new Set(everything.map(({ node }) => node)).size).toBe(ours.length);
+    expect(everything.length).toBeGreaterThan(folkmootNodes.length * 5);
+    expect(new Set(everything.map(({ node }) => node)).size).toBe(folkmootNodes.length);
     // How often somebody looked is a matter of the machine's load.
     expect(lengths.length).toBeGreaterThan(agents.length * queues.length);
     expect(new Set(lengths)).toEqual(new Set([0]));
     for (const [index, agent] of agents.entries()) {
       const lines = agent.log.slice(before[index]).split('\n');
       expect(complaintsIn(lines), agent.name).toEqual([]);
-      // The capability tag, once for each of ours: nothing else of the registry is news to a Go agent.
-      expect(updatesIn(lines).toSorted(), agent.name).toEqual(ours.map(({ name }) => name));
+      // The capability tag, once for each Folkmoot node: nothing else of the registry is news to a Go agent.
+      expect(updatesIn(lines).toSorted(), agent.name).toEqual(
+        folkmootNodes.map(({ name }) => name),
+      );
       expect(lines.filter((line) => line.includes('user-event'))).toEqual([]);
     }
   });
 
   it('let the services of an owner that was killed vanish with it, and nothing of them return', async () => {
     await using crew = new Crew();
-    const { agents, ours } = await startCluster(crew, peer);
-    const [first, second, victim] = ours;
-    for (const our of ours) {
-      await our.open();
-      await our.register({ service: 'api', port: 8080 });
-      await our.register({ service: 'old', id: `old-${our.name}`, port: 9090 });
+    const { agents, folkmootNodes } = await startCluster(crew, peer);
+    const [first, second, victim] = folkmootNodes;
+    for (const folkmoot of folkmootNodes) {
+      await folkmoot.open();
+      await folkmoot.register({ service: 'api', port: 8080 });
+      await folkmoot.register({ service: 'old', id: `old-${folkmoot.name}`, port: 9090 });
     }
-    await agreed(ours);
+    await agreed(folkmootNodes);
     await victim.kill();
     const others = [first, second];
-    for (const our of others) {
-      const resolvable = await waitFor(() => resolvedWhenFailed(our, victim.name), {
-        describe: `${our.name} hears that ${victim.name} failed`,
+    for (const folkmoot of others) {
+      const resolvable = await waitFor(() => resolvedWhenFailed(folkmoot, victim.name), {
+        describe: `${folkmoot.name} hears that ${victim.name} failed`,
         deadlineMs: 60_000,
       });
-      expect(resolvable, `resolved at ${our.name} in the turn of the news`).toEqual([]);
-      expect(nodesOf(await our.resolve('api'))).toEqual(['our-1', 'our-2']);
-      expect(nodesOf(await our.resolve('old'))).toEqual(['our-1', 'our-2']);
+      expect(resolvable, `resolved at ${folkmoot.name} in the turn of the news`).toEqual([]);
+      expect(nodesOf(await folkmoot.resolve('api'))).toEqual(['our-1', 'our-2']);
+      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['our-1', 'our-2']);
     }
     await allSeeStatus([...agents, ...others], victim.name, 'failed', 60_000);
 
@@ -102,13 +104,13 @@ describeWithPeers('three Go agents and three registries of ours', (peer) => {
     await agreed([...others, returned]);
     // What it offers may be heard before the news that it is back.
     await allSee([...agents, ...others], aliveView([...agents, ...others, returned]), 60_000);
-    for (const our of others) {
-      expect((await our.resolve('api')).map(({ node, port: at }) => `${node} ${at}`)).toEqual([
+    for (const folkmoot of others) {
+      expect((await folkmoot.resolve('api')).map(({ node, port: at }) => `${node} ${at}`)).toEqual([
         'our-1 8080',
         'our-2 8080',
         'our-3 8081',
       ]);
-      expect(nodesOf(await our.resolve('old'))).toEqual(['our-1', 'our-2']);
+      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['our-1', 'our-2']);
     }
     // Go agents say that they could not reach it, if they tried just then. They say nothing else.
     for (const agent of agents) {
@@ -122,15 +124,15 @@ describeWithPeers('three Go agents and three registries of ours', (peer) => {
   it('are members without a single update, if they are opened before they join', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
-    const our = crew.add(await startRegistryMember({ name: 'our-1', tags: { role: 'our' } }));
-    await our.open();
-    await our.register({ service: 'api', port: 8080 });
-    await our.join(agent.address);
-    await allSee([agent, our], aliveView([agent, our]), 60_000);
-    await our.register({ service: 'log', port: 8081 });
+    const folkmoot = crew.add(await startRegistryMember({ name: 'our-1', tags: { role: 'our' } }));
+    await folkmoot.open();
+    await folkmoot.register({ service: 'api', port: 8080 });
+    await folkmoot.join(agent.address);
+    await allSee([agent, folkmoot], aliveView([agent, folkmoot]), 60_000);
+    await folkmoot.register({ service: 'log', port: 8081 });
     // The last thing that the agent hears of: whatever came before it is in its log.
-    await our.kill();
-    await allSeeStatus([agent], our.name, 'failed', 60_000);
+    await folkmoot.kill();
+    await allSeeStatus([agent], folkmoot.name, 'failed', 60_000);
     const lines = agent.log.split('\n');
     expect(lines.some((line) => line.includes('EventMemberJoin: our-1'))).toBe(true);
     expect(updatesIn(lines)).toEqual([]);
@@ -167,7 +169,7 @@ async function sendPacket(port: number, bytes: Uint8Array): Promise<void> {
 
 interface Cluster {
   readonly agents: readonly [GoAgent, GoAgent, GoAgent];
-  readonly ours: readonly [RegistryMember, RegistryMember, RegistryMember];
+  readonly folkmootNodes: readonly [RegistryMember, RegistryMember, RegistryMember];
 }
 
 /** All see all; no registry is open yet. */
@@ -177,27 +179,27 @@ async function startCluster(crew: Crew, peer: Peer, encrypt?: string): Promise<C
     crew.add(
       await startGoAgent({ peer, name, profile: 'lan', tags: { role: 'go' }, join, ...key }),
     );
-  const startOur = async (name: string, join: string): Promise<RegistryMember> => {
-    const our = crew.add(await startRegistryMember({ name, tags: { role: 'our' }, ...key }));
-    await our.join(join);
-    return our;
+  const startFolkmoot = async (name: string, join: string): Promise<RegistryMember> => {
+    const folkmoot = crew.add(await startRegistryMember({ name, tags: { role: 'our' }, ...key }));
+    await folkmoot.join(join);
+    return folkmoot;
   };
   const go1 = await startGo('go-1', []);
-  const our1 = await startOur('our-1', go1.address);
-  const go2 = await startGo('go-2', [our1.address]);
-  const our2 = await startOur('our-2', go2.address);
-  const go3 = await startGo('go-3', [our2.address]);
-  const our3 = await startOur('our-3', go3.address);
-  const everybody = [go1, go2, go3, our1, our2, our3];
+  const folkmoot1 = await startFolkmoot('our-1', go1.address);
+  const go2 = await startGo('go-2', [folkmoot1.address]);
+  const folkmoot2 = await startFolkmoot('our-2', go2.address);
+  const go3 = await startGo('go-3', [folkmoot2.address]);
+  const folkmoot3 = await startFolkmoot('our-3', go3.address);
+  const everybody = [go1, go2, go3, folkmoot1, folkmoot2, folkmoot3];
   await allSee(everybody, aliveView(everybody), 90_000);
-  return { agents: [go1, go2, go3], ours: [our1, our2, our3] };
+  return { agents: [go1, go2, go3], folkmootNodes: [folkmoot1, folkmoot2, folkmoot3] };
 }
 
 /**
  * Registers, changes, lets checks flap and deregisters, as the seed has it. What concerns one instance goes
  * one after the other; what concerns several need not wait for the owner's budget of changes.
  */
-async function changeAtPace(our: RegistryMember, seed: number): Promise<void> {
+async function changeAtPace(folkmoot: RegistryMember, seed: number): Promise<void> {
   const random = seededRandom(seed + 1);
   const draw = <T>(from: readonly T[]): T => from[Math.floor(random() * from.length)] as T;
   const ids = Array.from({ length: idsEach }, (_, index) => `instance-${index}`);
@@ -205,7 +207,7 @@ async function changeAtPace(our: RegistryMember, seed: number): Promise<void> {
   const latest = new Map<string, Promise<void>>();
   await sendAtPace(changesEach, everyMs, async (count) => {
     const id = draw(ids);
-    const change = nextChange(our, { id, count, isPresent: present.has(id), draw });
+    const change = nextChange(folkmoot, { id, count, isPresent: present.has(id), draw });
     if (change.isPresent) present.add(id);
     else present.delete(id);
     const before = latest.get(id) ?? Promise.resolve();
@@ -230,21 +232,21 @@ interface Change {
   make(): Promise<void>;
 }
 
-function nextChange(our: RegistryMember, { id, count, isPresent, draw }: Turn): Change {
+function nextChange(folkmoot: RegistryMember, { id, count, isPresent, draw }: Turn): Change {
   const meta = { count: `${count}` };
   if (!isPresent) {
     const checks = [{ name: 'beat', ttlMs: 600_000, initialStatus: 'passing' }] as const;
     const input = { service: draw(['api', 'log', 'web']), id, port: 1 + count, meta, checks };
-    return { isPresent: true, make: () => our.register(input) };
+    return { isPresent: true, make: () => folkmoot.register(input) };
   }
   const status = draw(statuses);
   const kind = draw(['report', 'report', 'update', 'update', 'deregister'] as const);
-  if (kind === 'deregister') return { isPresent: false, make: () => our.deregister(id) };
+  if (kind === 'deregister') return { isPresent: false, make: () => folkmoot.deregister(id) };
   const isReport = kind === 'report';
   return {
     isPresent: true,
     make: () =>
-      isReport ? our.report(id, 'beat', status) : our.update(id, { meta, weight: count }),
+      isReport ? folkmoot.report(id, 'beat', status) : folkmoot.update(id, { meta, weight: count }),
   };
 }
 
@@ -259,23 +261,24 @@ async function expectOutputs(
   expect(outputs.map(verdict)).toEqual(instance.checks.map(verdict));
 }
 
-/** Waits until each of ours knows exactly what each owner offers, to the version; returns all of it. */
-async function agreed(ours: readonly RegistryMember[]): Promise<readonly KnownInstance[]> {
+/** Waits until each Folkmoot node knows exactly what each owner offers, to the version; returns all of it. */
+async function agreed(folkmootNodes: readonly RegistryMember[]): Promise<readonly KnownInstance[]> {
   return await waitFor(
     async () => {
-      const offered = (await Promise.all(ours.map((our) => our.own()))).flat();
-      for (const our of ours) expect(await our.catalogue(), our.name).toEqual(offered);
+      const offered = (await Promise.all(folkmootNodes.map((folkmoot) => folkmoot.own()))).flat();
+      for (const folkmoot of folkmootNodes)
+        expect(await folkmoot.catalogue(), folkmoot.name).toEqual(offered);
       return offered;
     },
-    { describe: 'all of ours know what each owner offers', deadlineMs: 60_000 },
+    { describe: 'all Folkmoot nodes know what each owner offers', deadlineMs: 60_000 },
   );
 }
 
 async function resolvedWhenFailed(
-  our: RegistryMember,
+  folkmoot: RegistryMember,
   name: string,
 ): Promise<readonly string[] | undefined> {
-  return (await our.failures()).find((failure) => failure.name === name)?.resolved;
+  return (await folkmoot.failures()).find((failure) => failure.name === name)?.resolved;
 }
 
 /** The lengths of all Serf queues of all agents, by `serf info`. */

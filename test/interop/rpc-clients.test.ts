@@ -1,4 +1,4 @@
-/** Our RPC client at Go agents, by each of its methods; and the npm package `serf-rpc` at an agent of ours. */
+/** Folkmoot's RPC client at Go agents, by each of its methods; and the npm package `serf-rpc` at a Folkmoot agent. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -14,7 +14,7 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent, GoAgentOptions } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -45,7 +45,7 @@ function inWords(answer: RpcAnswer): string {
     : `response ${answer.from} ${text(answer.payload)}`;
 }
 
-describeWithPeers('our client', (peer) => {
+describeWithPeers('Folkmoot’s client', (peer) => {
   const start = async (
     crew: Crew,
     options: Partial<GoAgentOptions> & { readonly name: string },
@@ -249,8 +249,8 @@ it('the npm package serf-rpc drives a Folkmoot agent by each of its commands', a
   await using crew = new Crew();
   const encrypted = { flags: ['-profile=lan', `-encrypt=${firstKey}`] };
   const config = { rpc_auth: 'sekret' };
-  const agent = crew.add(await startOurAgent({ ...encrypted, name: 'packed-1', config }));
-  const peer = crew.add(await startOurAgent({ ...encrypted, name: 'packed-2' }));
+  const agent = crew.add(await startFolkmootAgent({ ...encrypted, name: 'packed-1', config }));
+  const peer = crew.add(await startFolkmootAgent({ ...encrypted, name: 'packed-2' }));
   const args = [serfRpc, agent.rpcAddress, peer.address, 'sekret'];
   const { stdout } = await run(process.execPath, args, { timeout: 60_000 });
   const answers = JSON.parse(stdout) as Record<string, unknown>;

@@ -1,4 +1,4 @@
-/** The Go `serf` command against a node of ours: it prints what it prints of a Go agent. */
+/** The Go `serf` command against a Folkmoot node: it prints what it prints of a Go agent. */
 // @module-tag long
 
 import { createNode } from 'folkmoot';
@@ -44,7 +44,7 @@ async function startGoSide(crew: Crew, peer: Peer): Promise<Side> {
   return sideOf(a.rpcAddress, a, others);
 }
 
-async function startOurSide(crew: Crew, peer: Peer): Promise<Side> {
+async function startFolkmootSide(crew: Crew, peer: Peer): Promise<Side> {
   const node = crew.add(
     await createNode({
       name: 'a',
@@ -132,18 +132,21 @@ function membersInOrder(answer: string): unknown {
 class Pair {
   readonly peer: Peer;
   readonly go: Side;
-  readonly ours: Side;
+  readonly folkmoot: Side;
 
-  constructor(peer: Peer, go: Side, ours: Side) {
+  constructor(peer: Peer, go: Side, folkmoot: Side) {
     this.peer = peer;
     this.go = go;
-    this.ours = ours;
+    this.folkmoot = folkmoot;
   }
 
   static async start(crew: Crew, peer: Peer): Promise<Pair> {
-    const [go, ours] = await Promise.all([startGoSide(crew, peer), startOurSide(crew, peer)]);
-    const pair = new Pair(peer, go, ours);
-    for (const side of [go, ours]) await pair.sees(side, '-status=alive', 3);
+    const [go, folkmoot] = await Promise.all([
+      startGoSide(crew, peer),
+      startFolkmootSide(crew, peer),
+    ]);
+    const pair = new Pair(peer, go, folkmoot);
+    for (const side of [go, folkmoot]) await pair.sees(side, '-status=alive', 3);
     return pair;
   }
 
@@ -160,12 +163,14 @@ class Pair {
     );
   }
 
-  async #both(args: readonly string[]): Promise<{ readonly go: string; readonly ours: string }> {
-    const [go, ours] = await Promise.all([
+  async #both(
+    args: readonly string[],
+  ): Promise<{ readonly go: string; readonly folkmoot: string }> {
+    const [go, folkmoot] = await Promise.all([
       ask(this.peer, this.go, ...args),
-      ask(this.peer, this.ours, ...args),
+      ask(this.peer, this.folkmoot, ...args),
     ]);
-    return { go, ours };
+    return { go, folkmoot };
   }
 
   /** Asks both sides each of the subcommands, one after the other: what differs is told by its subcommand. */
@@ -176,10 +181,10 @@ class Pair {
       // What needs an answer of every member by UDP fails now and then, in clusters of Go agents too.
       const isChancy = ['keys', 'query', 'reachability'].includes(args[0] ?? '');
       const tries = isChancy ? triesMax : 1;
-      for (let tried = 1; tried < tries && said.go !== said.ours; tried += 1) {
+      for (let tried = 1; tried < tries && said.go !== said.folkmoot; tried += 1) {
         said = await this.#both(args);
       }
-      if (said.go !== said.ours) differences.push({ subcommand: args.join(' '), ...said });
+      if (said.go !== said.folkmoot) differences.push({ subcommand: args.join(' '), ...said });
     }
     return differences;
   }
@@ -211,20 +216,20 @@ describeWithPeers('the serf command', (peer) => {
         ['info', '-format=xml'],
       ),
     ).toEqual([]);
-    const [goMembers, ourMembers] = await Promise.all(
-      [pair.go, pair.ours].map(async (side) =>
+    const [goMembers, folkmootMembers] = await Promise.all(
+      [pair.go, pair.folkmoot].map(async (side) =>
         membersInOrder(await ask(peer, side, 'members', '-format=json')),
       ),
     );
-    expect(ourMembers).toEqual(goMembers);
-    const none = await ask(peer, pair.ours, 'members', '-format=json', '-name=nobody');
+    expect(folkmootMembers).toEqual(goMembers);
+    const none = await ask(peer, pair.folkmoot, 'members', '-format=json', '-name=nobody');
     expect(none).toBe(await ask(peer, pair.go, 'members', '-format=json', '-name=nobody'));
   });
 
   it('prints round-trip times and statistics in the same words', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
-    for (const side of [pair.go, pair.ours]) {
+    for (const side of [pair.go, pair.folkmoot]) {
       for (const name of ['b', 'c']) {
         await waitFor(async () => (await ask(peer, side, 'rtt', name, 'a')).includes('exit 0'), {
           describe: `the place of ${name} is known`,
@@ -236,17 +241,17 @@ describeWithPeers('the serf command', (peer) => {
       const answer = await ask(peer, side, 'info', '-format=json');
       return JSON.parse(answer.slice(0, answer.lastIndexOf('exit'))) as never;
     };
-    const [go, ours] = await Promise.all([info(pair.go), info(pair.ours)]);
-    expect(Object.keys(ours)).toEqual(Object.keys(go));
+    const [go, folkmoot] = await Promise.all([info(pair.go), info(pair.folkmoot)]);
+    expect(Object.keys(folkmoot)).toEqual(Object.keys(go));
     for (const section of ['agent', 'runtime', 'serf', 'tags']) {
-      expect(Object.keys(ours[section] ?? {}), section).toEqual(Object.keys(go[section] ?? {}));
+      expect(Object.keys(folkmoot[section] ?? {}), section).toEqual(Object.keys(go[section] ?? {}));
     }
     for (const key of ['encrypted', 'members', 'failed', 'left', 'health_score']) {
-      expect(ours['serf']?.[key], key).toBe(go['serf']?.[key]);
+      expect(folkmoot['serf']?.[key], key).toBe(go['serf']?.[key]);
     }
-    expect([ours['agent'], ours['tags']]).toEqual([go['agent'], go['tags']]);
+    expect([folkmoot['agent'], folkmoot['tags']]).toEqual([go['agent'], go['tags']]);
     for (const key of ['arch', 'os', 'cpu_count', 'max_procs']) {
-      expect(ours['runtime']?.[key], key).toBe(go['runtime']?.[key]);
+      expect(folkmoot['runtime']?.[key], key).toBe(go['runtime']?.[key]);
     }
   });
 
@@ -274,9 +279,9 @@ describeWithPeers('the serf command', (peer) => {
       };
       return { acks: Acks.toSorted(), Responses };
     };
-    expect(await json(pair.ours)).toEqual(await json(pair.go));
+    expect(await json(pair.folkmoot)).toEqual(await json(pair.go));
     const large = ['event', 'large', 'x'.repeat(9_300)];
-    for (const side of [pair.go, pair.ours]) {
+    for (const side of [pair.go, pair.folkmoot]) {
       const answer = await ask(peer, side, ...large);
       expect(answer).toMatch(/^\n?.*Error sending event: .*exit 1$/s);
     }
@@ -303,20 +308,22 @@ describeWithPeers('the serf command', (peer) => {
         ['force-leave', 'nobody'],
       ),
     ).toEqual([]);
-    for (const side of [pair.go, pair.ours]) {
+    for (const side of [pair.go, pair.folkmoot]) {
       const bad = await ask(peer, side, 'keys', '-install', 'not-base64');
       expect(bad).toMatch(/Error installing key: .*exit 1$/s);
       const nobody = await ask(peer, side, 'join', '127.0.0.1:1');
       expect(nobody).toMatch(/Error joining the cluster: .*exit 1$/s);
       await side.third.kill();
     }
-    for (const side of [pair.go, pair.ours]) await pair.sees(side, '-status=failed', 1);
+    for (const side of [pair.go, pair.folkmoot]) await pair.sees(side, '-status=failed', 1);
     expect(await pair.differences(['members'], ['force-leave', 'c'])).toEqual([]);
-    for (const side of [pair.go, pair.ours]) await pair.sees(side, '-status=left', 1);
+    for (const side of [pair.go, pair.folkmoot]) await pair.sees(side, '-status=left', 1);
     expect(await pair.differences(['force-leave', '-prune', 'c'])).toEqual([]);
-    for (const side of [pair.go, pair.ours]) await pair.sees(side, '-name=.*', 2);
+    for (const side of [pair.go, pair.folkmoot]) await pair.sees(side, '-name=.*', 2);
     const again = await Promise.all(
-      [pair.go, pair.ours].map((side) => ask(peer, side, 'join', '-replay', side.second.address)),
+      [pair.go, pair.folkmoot].map((side) =>
+        ask(peer, side, 'join', '-replay', side.second.address),
+      ),
     );
     expect(again[1]).toBe(again[0]);
   });
@@ -324,7 +331,7 @@ describeWithPeers('the serf command', (peer) => {
   it('follows the log and the events of a Folkmoot node, until that node has left', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
-    const watching = [pair.go, pair.ours].map((side) =>
+    const watching = [pair.go, pair.folkmoot].map((side) =>
       crew.add(new Child({ command: peer.binary, args: ['monitor', `-rpc-addr=${side.address}`] })),
     );
     for (const child of watching) {

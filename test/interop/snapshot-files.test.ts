@@ -1,4 +1,4 @@
-/** One snapshot file, written by Go agents and by ours in turn: each finds its cluster again from it. */
+/** One snapshot file, written by Go agents and by Folkmoot in turn: each finds its cluster again from it. */
 // @module-tag long
 
 import { readFile } from 'node:fs/promises';
@@ -106,7 +106,7 @@ function snapshotAt(path: string): Pick<GoAgentOptions, 'config'> {
   return { config: { snapshot_path: path } };
 }
 
-/** Lets a node of ours live for a moment, in which it sees these members and hears of these times. */
+/** Lets a Folkmoot node live for a moment, in which it sees these members and hears of these times. */
 async function write(
   path: string,
   members: readonly GoAgent[],

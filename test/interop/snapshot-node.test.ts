@@ -1,4 +1,4 @@
-/** One snapshot file under running nodes, ours and Go agents in turn: each takes the place of the other. */
+/** One snapshot file under running nodes, Folkmoot nodes and Go agents in turn: each takes the place of the other. */
 // @module-tag long
 
 import { expect, it } from 'vitest';
@@ -18,15 +18,17 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await using crew = new Crew();
     const world = await makeWorld(crew, peer);
     const { one, place } = world;
-    const ours = crew.add(new Program(world.ours, { join: [one.address] }));
-    await ours.says('up');
+    const folkmoot = crew.add(new Program(world.folkmoot, { join: [one.address] }));
+    await folkmoot.says('up');
     await one.emit('first');
-    await waitFor(() => ours.events.length === 1, { describe: 'our node hears the event' });
+    await waitFor(() => folkmoot.events.length === 1, {
+      describe: 'the Folkmoot node hears the event',
+    });
     await untilFileSays(place, ({ nodes, clocks }) => {
       expect(Object.keys(nodes).toSorted()).toEqual(['n', 'one']);
-      expect(clocks[1]).toBe(timeOf(ours.events[0]));
+      expect(clocks[1]).toBe(timeOf(folkmoot.events[0]));
     });
-    await ours.kill();
+    await folkmoot.kill();
     await one.emit('second');
 
     const go = crew.add(await startGoAgent(world.go));
@@ -48,14 +50,16 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await allSeeStatus([one], 'n', 'failed');
     await one.emit('fourth');
 
-    const back = crew.add(new Program(world.ours));
+    const back = crew.add(new Program(world.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
     await waitFor(() => names(back).includes('fourth'), {
-      describe: 'our node hears what it missed',
+      describe: 'the Folkmoot node hears what it missed',
     });
     await one.emit('fifth');
-    await waitFor(() => names(back).includes('fifth'), { describe: 'our node hears what is new' });
+    await waitFor(() => names(back).includes('fifth'), {
+      describe: 'the Folkmoot node hears what is new',
+    });
     // What the Go agent had not written yet when it was killed may come again, nothing older.
     expect(names(back).filter((name) => name !== 'tick')).toEqual(['fourth', 'fifth']);
   });
@@ -64,10 +68,12 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await using crew = new Crew();
     const world = await makeWorld(crew, peer);
     const { one, place } = world;
-    const ours = crew.add(new Program(world.ours, { join: [one.address], onSignal: 'leave' }));
-    await ours.says('up');
-    ours.signal('SIGUSR2');
-    await ours.ended;
+    const folkmoot = crew.add(
+      new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
+    );
+    await folkmoot.says('up');
+    folkmoot.signal('SIGUSR2');
+    await folkmoot.ended;
     await allSeeStatus([one], 'n', 'left');
     expect(place.state.nodes).toEqual({});
 
@@ -79,7 +85,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = crew.add(new Program(world.ours));
+    const back = crew.add(new Program(world.folkmoot));
     await back.says('up');
     await one.emit('unheard');
     expect(back.lines).not.toContain('member-join one');
@@ -90,10 +96,12 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await using crew = new Crew();
     const world = await makeWorld(crew, peer, true);
     const { one } = world;
-    const ours = crew.add(new Program(world.ours, { join: [one.address], onSignal: 'leave' }));
-    await ours.says('up');
-    ours.signal('SIGUSR2');
-    await ours.ended;
+    const folkmoot = crew.add(
+      new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
+    );
+    await folkmoot.says('up');
+    folkmoot.signal('SIGUSR2');
+    await folkmoot.ended;
     await allSeeStatus([one], 'n', 'left');
 
     const go = crew.add(await startGoAgent(world.go));
@@ -102,7 +110,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = crew.add(new Program(world.ours));
+    const back = crew.add(new Program(world.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
   });
@@ -114,9 +122,9 @@ async function makeWorld(crew: Crew, peer: Peer, rejoinAfterLeave = false) {
   const one = crew.add(await startGoAgent({ peer, name: 'one' }));
   const port = await freePort('127.0.0.1');
   const snapshot = { path: place.path, rejoinAfterLeave };
-  const ours: NodeOptions = { name: 'n', bind: `127.0.0.1:${port}`, snapshot };
+  const folkmoot: NodeOptions = { name: 'n', bind: `127.0.0.1:${port}`, snapshot };
   const config = { snapshot_path: place.path, rejoin_after_leave: rejoinAfterLeave };
-  return { place, one, ours, go: { peer, name: 'n', port, config } };
+  return { place, one, folkmoot, go: { peer, name: 'n', port, config } };
 }
 
 async function hears(go: GoAgent, event: string): Promise<void> {

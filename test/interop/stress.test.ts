@@ -21,7 +21,7 @@ beforeEach(() => {
 it.skipIf(!hasPeer).concurrent(
   'members that get the processor in bursts are failed by nobody',
   async () => {
-    const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'ours' };
+    const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'folkmoot' };
     const { ok, lines } = await starvation.run({ ...starvation.options, ...small });
     expect(ok, lines.join('\n')).toBe(true);
   },

@@ -7,8 +7,8 @@ import { it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { peerRecords } from '../support/peer-records.ts';
 import type { Peer } from '../support/peer-records.ts';
 import { describeWithPeers } from '../support/peers.ts';
@@ -37,7 +37,7 @@ describeWithPeers('a cluster of Serf’s agents and of the released version', (p
       await using crew = new Crew();
       const versions = ['released', 'serf', 'released'] as const;
       const places: Place[] = [];
-      const agents: (GoAgent | OurAgent)[] = [];
+      const agents: (GoAgent | FolkmootAgent)[] = [];
       for (const version of versions) {
         const name = `member-${places.length}`;
         const place = { peer, name, port: await freePort('127.0.0.1') };
@@ -65,11 +65,11 @@ function startAs(
   version: Version,
   place: Place | undefined,
   others: readonly string[] = [],
-): Promise<GoAgent | OurAgent> {
+): Promise<GoAgent | FolkmootAgent> {
   if (place === undefined) throw new Error('there is no such place');
   const { snapshot, ...rest } = place;
   const options = { ...rest, config: { snapshot_path: snapshot, start_join: others } };
   if (version === 'serf') return startGoAgent({ ...options, profile: 'local' });
   const script = version === 'released' ? released?.binary : undefined;
-  return startOurAgent({ ...options, ...(script !== undefined && { script }) });
+  return startFolkmootAgent({ ...options, ...(script !== undefined && { script }) });
 }

@@ -23,7 +23,7 @@ process.on('exit', () => {
 });
 
 /**
- * Variables of ours would configure an agent, which is to have what its test gives it. Tests bring their own
+ * Folkmoot's variables would configure an agent, which is to have what its test gives it. Tests bring their own
  * certificates, and reading further ones would double the time that Node.js takes to start.
  */
 function inherited(): NodeJS.ProcessEnv {

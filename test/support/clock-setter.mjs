@@ -1,5 +1,5 @@
 /**
- * Preloaded into every thread of our host process: a `Date` that can be set, as the clock of a machine is.
+ * Preloaded into every thread of the host process: a `Date` that can be set, as the clock of a machine is.
  * What else tells a JavaScript program the time counts from its start, and is not set.
  */
 

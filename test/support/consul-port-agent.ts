@@ -1,15 +1,15 @@
 /** A Folkmoot agent in the place of a Consul agent, with the same name and token as `ConsulServer`. */
 
 import { ConsulApi, consulToken } from './consul-server.ts';
-import { startOurAgent } from './our-agent.ts';
-import type { OurAgent } from './our-agent.ts';
+import { startFolkmootAgent } from './folkmoot-agent.ts';
+import type { FolkmootAgent } from './folkmoot-agent.ts';
 import { freePort } from './ports.ts';
 import { waitFor } from './wait-for.ts';
 
 export class ConsulPortAgent extends ConsulApi implements AsyncDisposable {
-  readonly #agent: OurAgent;
+  readonly #agent: FolkmootAgent;
 
-  private constructor(port: number, agent: OurAgent) {
+  private constructor(port: number, agent: FolkmootAgent) {
     super(port);
     this.#agent = agent;
   }
@@ -17,7 +17,7 @@ export class ConsulPortAgent extends ConsulApi implements AsyncDisposable {
   static async start(): Promise<ConsulPortAgent> {
     const port = await freePort('127.0.0.1');
     const config = { http_addr: `127.0.0.1:${port}`, http_read_token: consulToken };
-    const agent = await startOurAgent({ name: 'consul-1', config, logLevel: 'file' });
+    const agent = await startFolkmootAgent({ name: 'consul-1', config, logLevel: 'file' });
     return new ConsulPortAgent(port, agent);
   }
 

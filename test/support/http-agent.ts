@@ -1,7 +1,7 @@
 /** An agent in place of a Consul agent: with HTTP, DNS for `consul`, and a data directory. */
 
-import { startOurAgent } from './our-agent.ts';
-import type { OurAgent } from './our-agent.ts';
+import { startFolkmootAgent } from './folkmoot-agent.ts';
+import type { FolkmootAgent } from './folkmoot-agent.ts';
 import { freePort } from './ports.ts';
 import { makeFolder, removeFolder } from './temporary-folder.ts';
 import { waitFor } from './wait-for.ts';
@@ -14,7 +14,7 @@ export interface Ports {
 }
 
 export interface HttpAgent extends Ports, AsyncDisposable {
-  readonly process: OurAgent;
+  readonly process: FolkmootAgent;
   /** Ends it by a signal, starts it again, and resolves when it is ready. */
   restart(signal?: NodeJS.Signals): Promise<void>;
 }
@@ -40,7 +40,7 @@ export async function startHttpAgent({
     `-data-dir=${data}`,
     ...(seed === undefined ? [] : [`-retry-join=${seed.process.address}`]),
   ];
-  const process = await startOurAgent({ name, flags, config, logLevel: 'file' });
+  const process = await startFolkmootAgent({ name, flags, config, logLevel: 'file' });
   const isReady = async (): Promise<void> => {
     const probe = async (): Promise<boolean> => {
       if (process.hasEnded) throw new Error(`it ended\n${process.text}`);

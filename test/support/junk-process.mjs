@@ -23,7 +23,7 @@ const streamsAtOnce = 20;
 // With a key half of the packets are damaged before they are sealed, and half after.
 const security = key && { keyring: new Keyring([Buffer.from(key, 'base64')]), label: '' };
 const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
-// Replies go to whom a packet names; a refusal of one of ours is not an error here.
+// Replies go to whom a packet names; a refused packet of this process is not an error here.
 socket.on('error', () => undefined);
 
 process.on('message', async ({ id, kind, count }) => {

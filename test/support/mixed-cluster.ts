@@ -1,4 +1,4 @@
-/** Go agents and nodes of ours in one cluster, and what each of them hears of user events. */
+/** Go agents and Folkmoot nodes in one cluster, and what each of them hears of user events. */
 
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { at, embed, observers } from '../integration/node/embedded.ts';
@@ -27,12 +27,12 @@ export interface MixedClusterOptions {
 
 export interface MixedCluster {
   readonly agents: readonly [GoAgent, GoAgent];
-  readonly ours: readonly [FolkmootNode, FolkmootNode];
+  readonly folkmootNodes: readonly [FolkmootNode, FolkmootNode];
   readonly hearers: readonly Hearer[];
 }
 
 /**
- * Two of each (`go-1`, `go-2` with role go, `our-1`, `our-2` with role our), all of whom see each other.
+ * Two of each (`go-1`, `go-2` with role go, `our-1`, `our-2` with role `our`), all of whom see each other.
  * With the lan profile: the local one sends news twice only, so that of four nodes one misses every
  * tenth message, which for a query is not made up for.
  */
@@ -42,17 +42,17 @@ export async function startMixedCluster(
 ): Promise<MixedCluster> {
   const { handlers = [], ...common } = options;
   const go1 = await startGoHearer(crew, 'go-1', { ...common, handlers });
-  const our1 = await startOurHearer(crew, 'our-1', common);
-  await our1.node.join([go1.agent.address]);
-  const go2 = await startGoHearer(crew, 'go-2', { ...common, join: [at(our1.node)] });
-  const our2 = await startOurHearer(crew, 'our-2', common);
-  await our2.node.join([go2.agent.address]);
-  const everybody = [go1.agent, go2.agent, ...observers(our1.node, our2.node)];
+  const folkmoot1 = await startFolkmootHearer(crew, 'our-1', common);
+  await folkmoot1.node.join([go1.agent.address]);
+  const go2 = await startGoHearer(crew, 'go-2', { ...common, join: [at(folkmoot1.node)] });
+  const folkmoot2 = await startFolkmootHearer(crew, 'our-2', common);
+  await folkmoot2.node.join([go2.agent.address]);
+  const everybody = [go1.agent, go2.agent, ...observers(folkmoot1.node, folkmoot2.node)];
   await allSee(everybody, aliveView(everybody), 60_000);
   return {
     agents: [go1.agent, go2.agent],
-    ours: [our1.node, our2.node],
-    hearers: [go1, go2, our1, our2],
+    folkmootNodes: [folkmoot1.node, folkmoot2.node],
+    hearers: [go1, go2, folkmoot1, folkmoot2],
   };
 }
 
@@ -78,8 +78,8 @@ export async function startGoHearer(
   return { name, heard, agent };
 }
 
-/** A node of ours, in this process, and what it is told from its start on. */
-export async function startOurHearer(
+/** A Folkmoot node, in this process, and what it is told from its start on. */
+export async function startFolkmootHearer(
   crew: Crew,
   name: string,
   { encrypt, node: options = {} }: Pick<MixedClusterOptions, 'encrypt' | 'node'>,

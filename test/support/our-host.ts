@@ -1,4 +1,4 @@
-/** Nodes of ours in processes of their own, so that they can be killed, stopped and blocked. */
+/** Folkmoot nodes in processes of their own, so that they can be killed, stopped and blocked. */
 
 import { rmdir } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -69,13 +69,13 @@ export type BusyWork = 'loop' | 'garbage' | 'heap snapshot';
 export interface HostOptions {
   /** Command before node, such as what enters a network namespace. */
   readonly prefix?: readonly string[];
-  /** Whether the time of its machine can be set, by {@link OurHost.setClock}. */
+  /** Whether the time of its machine can be set, by {@link FolkmootHost.setClock}. */
   readonly hasOwnClock?: boolean;
 }
 
-/** Starts a process for nodes of ours. */
-export async function startHost(options: HostOptions = {}): Promise<OurHost> {
-  const host = new OurHost(options);
+/** Starts a process for Folkmoot nodes. */
+export async function startHost(options: HostOptions = {}): Promise<FolkmootHost> {
+  const host = new FolkmootHost(options);
   await host.ready();
   return host;
 }
@@ -87,7 +87,7 @@ const clockSetter = new URL('clock-setter.mjs', import.meta.url).href;
 /** Orders that may wait for their answer at once. */
 const ordersMax = 1_000;
 
-export class OurHost implements AsyncDisposable {
+export class FolkmootHost implements AsyncDisposable {
   readonly #child: Child;
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #serial = 0;
@@ -119,7 +119,7 @@ export class OurHost implements AsyncDisposable {
     await new Promise<void>((resolve, reject) => {
       this.#waiting.set(0, ({ ok }) => {
         if (ok) resolve();
-        else reject(new Error(`our process did not start\n${this.output}`));
+        else reject(new Error(`the host process did not start\n${this.output}`));
       });
     });
   }
@@ -203,13 +203,13 @@ type Answer =
   | { readonly id: number; readonly ok: false; readonly error: ErrorRecord | string };
 
 export class OurNode implements Observer, AsyncDisposable {
-  readonly host: OurHost;
+  readonly host: FolkmootHost;
   readonly name: string;
   readonly address: string;
   readonly port: number;
   tags: Readonly<Record<string, string>>;
 
-  constructor(host: OurHost, options: OurNodeOptions, address: string) {
+  constructor(host: FolkmootHost, options: OurNodeOptions, address: string) {
     this.host = host;
     this.name = options.name;
     this.address = address;

@@ -1,4 +1,4 @@
-/** What `scripts/setup.mjs` found on this machine: Go agents, our released versions, other servers, and network namespaces. */
+/** What `scripts/setup.mjs` found on this machine: Go agents, Folkmoot's releases, other servers and network namespaces. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

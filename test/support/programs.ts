@@ -1,4 +1,4 @@
-/** Programs of the system that tests run beside ours; those of administrators are not on everybody's path. */
+/** Programs of the system that tests run beside Folkmoot; those of administrators are not on everybody's path. */
 
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

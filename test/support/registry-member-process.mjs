@@ -1,4 +1,4 @@
-/** The process that `registry-member.ts` starts: one node of ours, with a registry once told, on orders over IPC. */
+/** The process that `registry-member.ts` starts: one Folkmoot node, with a registry once told, on orders over IPC. */
 
 import { FolkmootError, createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

@@ -1,4 +1,4 @@
-/** A node of ours among Go agents, in a process of its own, whose registry opens when it is told to. */
+/** A Folkmoot node among Go agents, in a process of its own, whose registry opens when it is told to. */
 
 import { fileURLToPath } from 'node:url';
 

@@ -33,8 +33,8 @@ const nothing = (): never => {
   throw new Error('This test starts no agents by it.');
 };
 
-/** Runs a subcommand of ours as its process would, without one: a hundred are over in the time that a few take. */
-export async function runOurSubcommand(
+/** Runs a Folkmoot subcommand as its process would, without one: a hundred are over in the time that a few take. */
+export async function runFolkmootSubcommand(
   args: readonly string[],
   environment: Environment = {},
 ): Promise<SubcommandOutcome> {

@@ -1,4 +1,4 @@
-/** The process that `service-host.ts` starts: one node of ours with its registry, on orders over IPC. */
+/** The process that `service-host.ts` starts: one Folkmoot node with its registry, on orders over IPC. */
 
 import { FolkmootError, createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

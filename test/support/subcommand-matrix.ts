@@ -1,12 +1,12 @@
-/** Two clusters of the same shape, of Go agents and of ours, and both commands asking both the same. */
+/** Two clusters of the same shape, of Go agents and of Folkmoot agents, and both commands asking both the same. */
 
 import type { Crew } from './crew.ts';
 import { startGoAgent } from './go-agent.ts';
 import type { GoAgent } from './go-agent.ts';
-import { startOurAgent } from './our-agent.ts';
-import type { OurAgent } from './our-agent.ts';
+import { startFolkmootAgent } from './folkmoot-agent.ts';
+import type { FolkmootAgent } from './folkmoot-agent.ts';
 import type { Peer } from './peers.ts';
-import { runGoSubcommand, runOurSubcommand } from './run-subcommand.ts';
+import { runGoSubcommand, runFolkmootSubcommand } from './run-subcommand.ts';
 import type { SubcommandOutcome } from './run-subcommand.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -18,7 +18,7 @@ export const authKey = 'sekret';
 export const secondAddress = '%second';
 
 /** Of three: `a` is asked, `b` answers the query `load`, `c` is there to be killed. */
-export type Side<Agent = GoAgent | OurAgent> = readonly [a: Agent, b: Agent, c: Agent];
+export type Side<Agent = GoAgent | FolkmootAgent> = readonly [a: Agent, b: Agent, c: Agent];
 
 /** What one command said of one side, in words that do not depend on the run. */
 export interface Said extends SubcommandOutcome {
@@ -38,17 +38,17 @@ const answering = { ...plain, event_handlers: ['query:load=printf "two\\nlines\\
 export class SubcommandMatrix {
   readonly #peer: Peer;
   readonly go: Side<GoAgent>;
-  readonly ours: Side<OurAgent>;
+  readonly folkmoot: Side<FolkmootAgent>;
 
-  constructor(peer: Peer, go: Side<GoAgent>, ours: Side<OurAgent>) {
+  constructor(peer: Peer, go: Side<GoAgent>, folkmoot: Side<FolkmootAgent>) {
     this.#peer = peer;
     this.go = go;
-    this.ours = ours;
+    this.folkmoot = folkmoot;
   }
 
   static async start(crew: Crew, peer: Peer): Promise<SubcommandMatrix> {
-    const [go, ours] = await Promise.all([startGoSide(crew, peer), startOurSide(crew)]);
-    const matrix = new SubcommandMatrix(peer, go, ours);
+    const [go, folkmoot] = await Promise.all([startGoSide(crew, peer), startFolkmootSide(crew)]);
+    const matrix = new SubcommandMatrix(peer, go, folkmoot);
     await matrix.lists(3, '-status=alive');
     // By then each has been probed, and `rtt` knows where it is.
     for (const name of ['b', 'c']) {
@@ -73,7 +73,7 @@ export class SubcommandMatrix {
 
   /** All four, `serf` at the Go agent first. What changes a side is asked one after the other there. */
   async ask(args: readonly string[]): Promise<readonly Said[]> {
-    const sides = await Promise.all([this.#askSide('Go', args), this.#askSide('ours', args)]);
+    const sides = await Promise.all([this.#askSide('Go', args), this.#askSide('Folkmoot', args)]);
     return sides.flat();
   }
 
@@ -89,16 +89,19 @@ export class SubcommandMatrix {
     return said;
   }
 
-  async #askSide(which: 'Go' | 'ours', args: readonly string[]): Promise<readonly Said[]> {
-    const side: Side = which === 'Go' ? this.go : this.ours;
+  async #askSide(which: 'Go' | 'Folkmoot', args: readonly string[]): Promise<readonly Said[]> {
+    const side: Side = which === 'Go' ? this.go : this.folkmoot;
     const [a, b] = side;
     const all = args.map((arg) => (arg === secondAddress ? b.address : arg));
     const environment = { SERF_RPC_ADDR: a.rpcAddress, SERF_RPC_AUTH: authKey };
     const asked = runGoSubcommand(this.#peer.binary, all, environment);
     if (!isReading(args)) await asked;
-    const ours = await runOurSubcommand(all, environment);
+    const folkmoot = await runFolkmootSubcommand(all, environment);
     const theirs = await asked;
-    return [inWords(`serf at ${which}`, theirs, side), inWords(`folkmoot at ${which}`, ours, side)];
+    return [
+      inWords(`serf at ${which}`, theirs, side),
+      inWords(`folkmoot at ${which}`, folkmoot, side),
+    ];
   }
 }
 
@@ -115,14 +118,14 @@ async function startGoSide(crew: Crew, peer: Peer): Promise<Side<GoAgent>> {
   return [a, b, crew.add(await startGoAgent({ ...later, name: 'c', config: plain }))];
 }
 
-async function startOurSide(crew: Crew): Promise<Side<OurAgent>> {
+async function startFolkmootSide(crew: Crew): Promise<Side<FolkmootAgent>> {
   const common = ['-profile=lan', `-encrypt=${firstKey}`];
   const start = async (
     name: string,
     flags: readonly string[],
     config: Readonly<Record<string, unknown>>,
-  ): Promise<OurAgent> =>
-    crew.add(await startOurAgent({ name, flags: [...common, ...flags], config }));
+  ): Promise<FolkmootAgent> =>
+    crew.add(await startFolkmootAgent({ name, flags: [...common, ...flags], config }));
   const tagged = (of: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(of).map(([key, value]) => `-tag=${key}=${value}`);
   const a = await start('a', tagged(tags.a), plain);

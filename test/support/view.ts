@@ -1,4 +1,4 @@
-/** What a member sees of the cluster, in one form for Go agents and for ours, and how to compare. */
+/** What a member sees of the cluster, in one form for Go agents and for Folkmoot, and how to compare. */
 
 import { expect } from 'vitest';
 import { waitFor } from './wait-for.ts';

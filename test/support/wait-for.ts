@@ -13,7 +13,7 @@ const lastGapMs = 100;
 
 /**
  * Polls `check` until it returns something truthy, and returns that. A check that throws (a failed
- * `expect`) is tried again too; after the deadline its last error is the cause of ours.
+ * `expect`) is tried again too; after the deadline its last error is the cause of the timeout.
  */
 export async function waitFor<T>(
   check: () => T | Promise<T>,

@@ -1,4 +1,4 @@
-/** Preloaded into every thread of our host process: lets a worker thread end itself, in one of two ways. */
+/** Preloaded into every thread of the host process: lets a worker thread end itself, in one of two ways. */
 
 const { isMainThread } = require('node:worker_threads');
 

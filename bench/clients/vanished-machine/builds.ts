@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 export const builds = {
   released: fileURLToPath(new URL('../../../.cache/0.2.0', import.meta.url)),
-  ours: fileURLToPath(new URL('../../..', import.meta.url)),
+  folkmoot: fileURLToPath(new URL('../../..', import.meta.url)),
 };
 
 export type Build = keyof typeof builds;

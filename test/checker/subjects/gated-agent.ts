@@ -3,8 +3,8 @@
 import { createObserver } from 'folkmoot/observer';
 
 import type { Child } from '../../support/child.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent, OurAgentOptions } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent, FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
 import { TcpGate } from '../../support/tcp-gate.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { disposing } from '../disposing.ts';
@@ -13,16 +13,16 @@ import { viewOf } from '../program.mjs';
 import type { Repair, Witness } from '../subject.ts';
 
 export class GatedAgent {
-  readonly #agent: OurAgent;
+  readonly #agent: FolkmootAgent;
   readonly #gate: TcpGate;
 
-  private constructor(agent: OurAgent, gate: TcpGate) {
+  private constructor(agent: FolkmootAgent, gate: TcpGate) {
     this.#agent = agent;
     this.#gate = gate;
   }
 
-  static async start(witness: Witness, options: OurAgentOptions): Promise<GatedAgent> {
-    const agent = witness.keep(await startOurAgent({ ...options, logLevel: 'file' }));
+  static async start(witness: Witness, options: FolkmootAgentOptions): Promise<GatedAgent> {
+    const agent = witness.keep(await startFolkmootAgent({ ...options, logLevel: 'file' }));
     witness.watch(() => ({ [agent.name]: agent.child }));
     const gate = witness.keep(await TcpGate.inFrontOf(Number(agent.rpcAddress.split(':')[1])));
     return new GatedAgent(agent, gate);

@@ -1,4 +1,4 @@
-/** Serf's messages, relays, what internal queries carry, states, and the messages that are ours alone. */
+/** Serf's messages, relays, what internal queries carry, states, and the messages that only Folkmoot has. */
 
 import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
@@ -31,7 +31,7 @@ const statuses = (view: Readonly<Record<string, { readonly status: string }>>) =
 describe.concurrent('an agent', () => {
   // Go: TestCommandRun, TestCommandRun_rpc
   it('prints its addresses, answers by RPC, and exits with 0 when a client tells it to leave', async () => {
-    await using agent = await startOurAgent({ name: 'a', flags: ['-tag=role=web'] });
+    await using agent = await startFolkmootAgent({ name: 'a', flags: ['-tag=role=web'] });
     expect(agent.text).toContain(`Node name: 'a'`);
     expect(agent.text).toContain(`Bind addr: '${agent.address}'`);
     expect(agent.text).toContain(`RPC addr: '${agent.rpcAddress}'`);
@@ -43,7 +43,7 @@ describe.concurrent('an agent', () => {
   });
 
   it.runIf(hasProc)('is known to the system by its name, and with its arguments', async () => {
-    await using agent = await startOurAgent({ name: 'a' });
+    await using agent = await startFolkmootAgent({ name: 'a' });
     const [name, line] = await Promise.all(
       ['comm', 'cmdline'].map((file) => readFile(`/proc/${agent.pid}/${file}`, 'utf8')),
     );
@@ -68,7 +68,7 @@ describe.concurrent('an agent', () => {
 
   // Go: TestCommandRun_advertiseAddr
   it('shows the address that it advertises, and other members see that address', async () => {
-    await using agent = await startOurAgent({ flags: ['-advertise=127.0.0.10:12345'] });
+    await using agent = await startFolkmootAgent({ flags: ['-advertise=127.0.0.10:12345'] });
     expect(agent.text).toContain("Advertise addr: '127.0.0.10:12345'");
     expect((await agent.view())[agent.name]?.address).toBe('127.0.0.10:12345');
   });
@@ -76,7 +76,7 @@ describe.concurrent('an agent', () => {
   // Go: TestAgent_eventHandler, TestAgentUserEvent
   it('runs event handlers for its own join, for its own leave and for user events', async () => {
     const seen = join(folder, 'handlers');
-    await using agent = await startOurAgent({
+    await using agent = await startFolkmootAgent({
       name: 'a',
       flags: [`-event-handler=echo $SERF_EVENT $SERF_USER_EVENT $(cat) >> ${seen}`],
     });
@@ -94,7 +94,7 @@ describe.concurrent('an agent', () => {
 
   // Go: TestAgentQuery_BadPrefix
   it('refuses a query whose name has Serf’s reserved prefix', async () => {
-    await using agent = await startOurAgent();
+    await using agent = await startFolkmootAgent();
     const refused = agent.rpc(
       (client) =>
         new Promise((resolve, reject) => {
@@ -113,9 +113,9 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     ['a termination, to leave', 'SIGTERM', { leave_on_terminate: true }, 0, 'left'],
   ])('%s ends it as Serf would', async (_, signal, config, exitCode, status) => {
     await using crew = new Crew();
-    const other = crew.add(await startOurAgent());
+    const other = crew.add(await startFolkmootAgent());
     const agent = crew.add(
-      await startOurAgent({ name: 'a', config, flags: [`-join=${other.address}`] }),
+      await startFolkmootAgent({ name: 'a', config, flags: [`-join=${other.address}`] }),
     );
     agent.signal(signal);
     expect(await agent.exitCode()).toBe(exitCode);
@@ -128,8 +128,8 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
   it('that comes again while it leaves ends it at once', async () => {
     await using crew = new Crew();
     // Who is alone has nobody to tell, and is gone before anybody can press a key twice.
-    const other = crew.add(await startOurAgent());
-    const agent = crew.add(await startOurAgent({ flags: [`-join=${other.address}`] }));
+    const other = crew.add(await startFolkmootAgent());
+    const agent = crew.add(await startFolkmootAgent({ flags: [`-join=${other.address}`] }));
     agent.signal('SIGINT');
     await agent.says('Gracefully shutting down agent...');
     agent.signal('SIGINT');
@@ -138,7 +138,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
 
   it('while it still joins ends it at once', async () => {
     await using mute = await startMuteServer();
-    await using agent = await launchOurAgent({
+    await using agent = await launchFolkmootAgent({
       flags: [`-join=127.0.0.1:${mute.port}`, '-profile=wan'],
     });
     await agent.says('Joining cluster...(replay: false)');
@@ -149,7 +149,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
   it.each<NodeJS.Signals>(['SIGUSR1', 'SIGUSR2'])(
     '%s asks for metrics, and opens no debugger',
     async (signal) => {
-      await using agent = await startOurAgent();
+      await using agent = await startFolkmootAgent();
       agent.signal(signal);
       agent.signal('SIGHUP');
       await agent.says('Caught signal: hangup');
@@ -163,7 +163,7 @@ describe.concurrent('a tags file', { tags: 'long' }, () => {
   // Go: TestAgentTagsFile
   it('keeps tags over restarts and reloads', async () => {
     const path = join(folder, 'tags-kept.json');
-    await using agent = await startOurAgent({ name: 'a', flags: [`-tags-file=${path}`] });
+    await using agent = await startFolkmootAgent({ name: 'a', flags: [`-tags-file=${path}`] });
     await agent.rpc((client) => client.updateTags({ role: 'web', dc: 'east' }, []));
     agent.signal('SIGHUP');
     await agent.says('Reloading configuration');
@@ -177,7 +177,7 @@ describe.concurrent('a tags file', { tags: 'long' }, () => {
   });
 
   it('that cannot be written is reported at the start, and to a client that sets tags', async () => {
-    await using agent = await startOurAgent({ flags: ['-tags-file=/nowhere/tags.json'] });
+    await using agent = await startFolkmootAgent({ flags: ['-tags-file=/nowhere/tags.json'] });
     await agent.says(/\[WARN\] agent: The tags file \/nowhere\/tags\.json cannot be written/);
     const refused = agent.rpc((client) => client.updateTags({ role: 'web' }, []));
     await expect(refused).rejects.toThrow(/it cannot be written .* The folder has to be writable/);
@@ -185,7 +185,7 @@ describe.concurrent('a tags file', { tags: 'long' }, () => {
 
   it('is not changed by tags that cannot be gossiped', async () => {
     const path = join(folder, 'tags-large.json');
-    await using agent = await startOurAgent({ flags: [`-tags-file=${path}`] });
+    await using agent = await startFolkmootAgent({ flags: [`-tags-file=${path}`] });
     await agent.rpc((client) => client.updateTags({ role: 'web' }, []));
     const large = agent.rpc((client) => client.updateTags({ note: 'x'.repeat(600) }, []));
     await expect(large).rejects.toThrow(/512 is the most/);
@@ -199,7 +199,7 @@ describe.concurrent('a keyring file', () => {
     const path = join(folder, 'keyring.json');
     const keys = [1, 2, 3].map((byte) => Buffer.alloc(32, byte).toString('base64'));
     await writeFile(path, JSON.stringify(keys));
-    await using agent = await startOurAgent({ flags: [`-keyring-file=${path}`] });
+    await using agent = await startFolkmootAgent({ flags: [`-keyring-file=${path}`] });
     expect(agent.text).toContain('Encrypted: true');
     const report = await agent.rpc((client) => client.listKeys());
     expect([...report.keys.keys()].sort()).toEqual(keys.toSorted());
@@ -210,9 +210,9 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_join
   it('at the start makes two members', async () => {
     await using crew = new Crew();
-    const first = crew.add(await startOurAgent({ name: 'a' }));
+    const first = crew.add(await startFolkmootAgent({ name: 'a' }));
     const second = crew.add(
-      await startOurAgent({ name: 'b', flags: [`-join=${first.address}`, '-replay'] }),
+      await startFolkmootAgent({ name: 'b', flags: [`-join=${first.address}`, '-replay'] }),
     );
     expect(second.text).toContain('==> Joining cluster...(replay: true)');
     expect(second.text).toContain('    Join completed. Synced with 1 initial agents');
@@ -222,7 +222,7 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_joinFail
   it('that nobody answers ends it with exit code 1', async () => {
     const nobody = await freePort('127.0.0.1');
-    await using agent = await launchOurAgent({ flags: [`-join=127.0.0.1:${nobody}`] });
+    await using agent = await launchFolkmootAgent({ flags: [`-join=127.0.0.1:${nobody}`] });
     expect(await agent.exitCode()).toBe(1);
     expect(agent.text).toMatch(
       /^==> Error joining the cluster: [^]*connection refused[^]*-retry-join/m,
@@ -234,9 +234,9 @@ describe.concurrent('a join', { tags: 'long' }, () => {
     await using crew = new Crew();
     const port = await freePort('127.0.0.1');
     const flags = [`-retry-join=127.0.0.1:${port}`, '-retry-interval=1s'];
-    const agent = crew.add(await startOurAgent({ name: 'b', flags }));
+    const agent = crew.add(await startFolkmootAgent({ name: 'b', flags }));
     await agent.says(/Join failed: .*, retrying in 1s/);
-    crew.add(await startOurAgent({ name: 'a', port }));
+    crew.add(await startFolkmootAgent({ name: 'a', port }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(statuses(await agent.view())).toEqual({ a: 'alive', b: 'alive' });
   });
@@ -244,7 +244,7 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_retry_joinFail
   it('that fails as often as allowed ends the agent with exit code 1', async () => {
     const nobody = await freePort('127.0.0.1');
-    await using agent = await startOurAgent({
+    await using agent = await startFolkmootAgent({
       flags: [`-retry-join=127.0.0.1:${nobody}`, '-retry-interval=1s', '-retry-max=1'],
     });
     expect(await agent.exitCode()).toBe(1);
@@ -255,12 +255,12 @@ describe.concurrent('a join', { tags: 'long' }, () => {
 describe.concurrent('a name that another node has', { tags: 'long' }, () => {
   it('makes the agent that lost the vote exit with 0, as in Serf', async () => {
     await using crew = new Crew();
-    const first = crew.add(await startOurAgent({ name: 'same' }));
-    const second = crew.add(await startOurAgent({ name: 'same' }));
+    const first = crew.add(await startFolkmootAgent({ name: 'same' }));
+    const second = crew.add(await startFolkmootAgent({ name: 'same' }));
     // Who joins a member of its own name is refused: but here two clusters of one each meet.
     const voters = await Promise.all(
       [first, first, second].map(({ address }, index) =>
-        startOurAgent({ name: `v${index}`, flags: [`-join=${address}`] }),
+        startFolkmootAgent({ name: `v${index}`, flags: [`-join=${address}`] }),
       ),
     );
     for (const voter of voters) crew.add(voter);
@@ -277,7 +277,7 @@ describe.concurrent('a name that another node has', { tags: 'long' }, () => {
 
 describe.concurrent('a reload', () => {
   it('changes tags, handlers, the log level and the shutdown behaviour', async () => {
-    await using agent = await startOurAgent({
+    await using agent = await startFolkmootAgent({
       name: 'a',
       config: { tags: { role: 'web', dc: 'east' }, event_handlers: ['user:x=true'] },
     });
@@ -298,7 +298,7 @@ describe.concurrent('a reload', () => {
   });
 
   it('is in the log where programs read it, and so is the end', async () => {
-    await using agent = await launchOurAgent({ name: 'a', flags: ['-log-format=json'] });
+    await using agent = await launchFolkmootAgent({ name: 'a', flags: ['-log-format=json'] });
     const logged = (text: string) => agent.says(new RegExp(`^\\{.*"msg":"[^"]*${text}`, 'm'));
     await logged('EventMemberJoin: a');
     agent.signal('SIGHUP');
@@ -311,7 +311,7 @@ describe.concurrent('a reload', () => {
   });
 
   it('of a configuration that is not valid changes nothing, and says so', async () => {
-    await using agent = await startOurAgent({ name: 'a', config: { tags: { role: 'web' } } });
+    await using agent = await startFolkmootAgent({ name: 'a', config: { tags: { role: 'web' } } });
     await agent.configure({ tags: { role: 'db' }, bogus: 1 });
     agent.signal('SIGHUP');
     await agent.says(/Failed to reload configs: .*agent\.json: unknown keys: bogus/);
@@ -325,7 +325,7 @@ describe.concurrent('a reload', () => {
 
   it('adds, changes and removes the services that are declared', async () => {
     const services = (...all: readonly object[]) => ({ zone: 'z1', services: all });
-    await using agent = await startOurAgent({
+    await using agent = await startFolkmootAgent({
       name: 'a',
       config: services({ service: 'log', port: 8_080 }),
     });
@@ -345,7 +345,7 @@ describe.concurrent('a reload', () => {
 
 describe.concurrent('an agent that is started with a word that is no flag', () => {
   it('warns that it ignores this word and all that follow', async () => {
-    await using agent = await startOurAgent({ name: 'a', flags: ['now', '-node=b'] });
+    await using agent = await startFolkmootAgent({ name: 'a', flags: ['now', '-node=b'] });
     expect(agent.text).toMatch(
       /^==> 'now' is not a flag\. It and all later arguments are ignored/m,
     );

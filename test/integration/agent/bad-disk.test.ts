@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
 
@@ -62,7 +62,7 @@ it.skipIf(!isRoot).each(faults)(
     await writeFile(keyring, JSON.stringify([first]));
     const flags = [`-tags-file=${tags}`, `-keyring-file=${keyring}`];
     if (hasSnapshot) flags.push(`-snapshot=${snapshot}`);
-    await using agent = await startOurAgent({ name: 'a', flags });
+    await using agent = await startFolkmootAgent({ name: 'a', flags });
     await agent.rpc((client) => client.updateTags({ role: 'old' }));
     const before = await Promise.all([tags, keyring].map((path) => readFile(path, 'utf8')));
 

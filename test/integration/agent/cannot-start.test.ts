@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 
@@ -55,7 +55,7 @@ describe.concurrent('an agent that cannot start', () => {
     ['a script for no event', ['-event-handler=foo=bar.sh'], /foo/],
     ['an unknown interface', ['-iface=nope0'], /no network interface 'nope0'\. There are: .*lo/],
   ])('for %s says what to do, with exit code 1', async (_, flags, text) => {
-    await using agent = await launchOurAgent({ flags });
+    await using agent = await launchFolkmootAgent({ flags });
     expect(await agent.exitCode()).toBe(1);
     expect(agent.text).toMatch(text);
     expect(agent.text).not.toMatch(/^\s+at .*\.js:\d+/m);
@@ -63,11 +63,11 @@ describe.concurrent('an agent that cannot start', () => {
 
   it('because its ports are taken says which', async () => {
     await using crew = new Crew();
-    const first = crew.add(await startOurAgent());
-    const gossip = crew.add(await launchOurAgent({ port: first.port }));
+    const first = crew.add(await startFolkmootAgent());
+    const gossip = crew.add(await launchFolkmootAgent({ port: first.port }));
     expect(await gossip.exitCode()).toBe(1);
     expect(gossip.text).toMatch(new RegExp(`^==> .*127\\.0\\.0\\.1:${first.port}`, 'm'));
-    const rpc = crew.add(await launchOurAgent({ flags: [`-rpc-addr=${first.rpcAddress}`] }));
+    const rpc = crew.add(await launchFolkmootAgent({ flags: [`-rpc-addr=${first.rpcAddress}`] }));
     expect(await rpc.exitCode()).toBe(1);
     expect(rpc.text).toMatch(/^==> Cannot listen for RPC on .*: another process listens there/m);
   });
@@ -94,7 +94,7 @@ describe.concurrent('an agent that cannot start', () => {
       /^==> the snapshot file .*closed\/snapshot cannot be opened/m,
     ],
   ])('for %s says what to do, with exit code 1', async (_, flags, text) => {
-    await using agent = await launchOurAgent({ flags: flags(place), prefix: asNobody });
+    await using agent = await launchFolkmootAgent({ flags: flags(place), prefix: asNobody });
     expect(await agent.exitCode()).toBe(1);
     expect(agent.text).toMatch(text);
     expect(agent.text).not.toMatch(/^\s+at .*\.js:\d+/m);
@@ -113,7 +113,7 @@ describe.concurrent('an agent that cannot start', () => {
       /^==> Cannot listen for RPC on 127\.0\.0\.1:81: not permitted; choose a port above 1023/m,
     ],
   ])('for %s says what to do, with exit code 1', async (_, flags, text) => {
-    await using agent = await launchOurAgent({ flags, prefix: asNobody });
+    await using agent = await launchFolkmootAgent({ flags, prefix: asNobody });
     expect(await agent.exitCode()).toBe(1);
     expect(agent.text).toMatch(text);
   });
@@ -121,7 +121,7 @@ describe.concurrent('an agent that cannot start', () => {
   it('because both of its ports are one says so', async () => {
     const address = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const flags = [`-bind=${address}`, `-rpc-addr=${address}`];
-    await using agent = await launchOurAgent({ flags });
+    await using agent = await launchFolkmootAgent({ flags });
     expect(await agent.exitCode()).toBe(1);
     expect(agent.text).toMatch(/-rpc-addr: .* is the address of gossip .* Give RPC another port/);
   });

@@ -12,8 +12,8 @@ import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { hasProc, loopbackName } from '../../support/host.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -49,7 +49,7 @@ async function poorAgent(
   crew: Crew,
   handler: string,
 ): Promise<{
-  readonly agent: OurAgent;
+  readonly agent: FolkmootAgent;
   readonly emit: (name: string) => Promise<void>;
   readonly webIs: (status: string) => Promise<boolean>;
 }> {
@@ -59,7 +59,7 @@ async function poorAgent(
     `-iface=${loopbackName}`,
   ];
   const agent = crew.add(
-    await startOurAgent({ name: 'poor', prefix, flags, config: { services } }),
+    await startFolkmootAgent({ name: 'poor', prefix, flags, config: { services } }),
   );
   const client = crew.add(await connectRpc({ address: agent.rpcAddress }));
   const webIs = async (status: string): Promise<boolean> => {

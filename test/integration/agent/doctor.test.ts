@@ -1,4 +1,4 @@
-/** `folkmoot doctor` at agents of ours on one machine; what needs several is in test/interop. */
+/** `folkmoot doctor` at Folkmoot agents on one machine; what needs several is in test/interop. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
@@ -7,12 +7,12 @@ import type { Examination, Finding } from '../../../src/diagnostics/doctor/exami
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import { runProgram } from '../../../src/agent/program.ts';
 import { Crew } from '../../support/crew.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { noHost } from '../../unit/agent/commands/cli.ts';
 
-async function doctor(agent: OurAgent, ...flags: readonly string[]) {
+async function doctor(agent: FolkmootAgent, ...flags: readonly string[]) {
   let out = '';
   const exitCode = await runProgram(['doctor', ...flags], {
     ...noHost,
@@ -27,7 +27,7 @@ async function doctor(agent: OurAgent, ...flags: readonly string[]) {
 
 /** Examines until there is such a finding: what is looked for may just be on its way. */
 async function finds(
-  agent: OurAgent,
+  agent: FolkmootAgent,
   check: string,
   verdict: Finding['verdict'],
 ): Promise<Finding & { readonly exitCode: number }> {
@@ -53,8 +53,8 @@ const key = (byte: number): string => Buffer.alloc(32, byte).toString('base64');
 describe.concurrent('the doctor', () => {
   it('tests the connections to another member in both directions, and exits with 0', async () => {
     await using crew = new Crew();
-    const a = crew.add(await startOurAgent({ name: 'a' }));
-    crew.add(await startOurAgent({ name: 'b', flags: [`-join=${a.address}`] }));
+    const a = crew.add(await startFolkmootAgent({ name: 'a' }));
+    crew.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${a.address}`] }));
     expect((await finds(a, 'udp-in', 'ok')).text).toContain('1,400 bytes');
     expect((await finds(a, 'udp-out', 'ok')).text).toContain('1,400 bytes');
     for (const check of ['tcp-out', 'tcp-in', 'advertise', 'names', 'keys']) {
@@ -63,7 +63,7 @@ describe.concurrent('the doctor', () => {
   });
 
   it('says in words what to do where nobody else is, which is no failure', async () => {
-    await using a = await startOurAgent({ name: 'a' });
+    await using a = await startFolkmootAgent({ name: 'a' });
     const { exitCode, out } = await doctor(a);
     expect(exitCode).toBe(0);
     expect(out).toMatch(
@@ -72,7 +72,7 @@ describe.concurrent('the doctor', () => {
   });
 
   it('finds an address that nobody reaches', async () => {
-    await using a = await startOurAgent({ flags: ['-advertise=192.0.2.1:7946'] });
+    await using a = await startFolkmootAgent({ flags: ['-advertise=192.0.2.1:7946'] });
     const { text, remedy } = await finds(a, 'advertise', 'warn');
     expect(text).toMatch(
       /192\.0\.2\.1:7946 is none of this machine's addresses, and does not lead/,
@@ -82,8 +82,8 @@ describe.concurrent('the doctor', () => {
 
   it('finds a local address at which another node answers', async () => {
     await using crew = new Crew();
-    const other = crew.add(await startOurAgent());
-    const a = crew.add(await startOurAgent({ flags: [`-advertise=${other.address}`] }));
+    const other = crew.add(await startFolkmootAgent());
+    const a = crew.add(await startFolkmootAgent({ flags: [`-advertise=${other.address}`] }));
     const { text, exitCode } = await finds(a, 'advertise', 'fail');
     expect(text).toContain('another program or node answers there');
     expect(exitCode).toBe(1);
@@ -96,9 +96,9 @@ describe.concurrent('the doctor', () => {
     ['another label', ['-label=blue'], ['-label=green'], 'label', 'the same -label'],
   ] as const)('finds that somebody has %s', async (_what, own, theirs, check, remedy) => {
     await using crew = new Crew();
-    const a = crew.add(await startOurAgent({ name: 'a', flags: own }));
+    const a = crew.add(await startFolkmootAgent({ name: 'a', flags: own }));
     const flags = [`-retry-join=${a.address}`, '-retry-interval=1s', ...theirs];
-    crew.add(await launchOurAgent({ name: 'b', flags }));
+    crew.add(await launchFolkmootAgent({ name: 'b', flags }));
     const finding = await finds(a, check, 'fail');
     expect(finding.remedy).toContain(remedy);
     expect(finding.exitCode).toBe(1);
@@ -106,9 +106,11 @@ describe.concurrent('the doctor', () => {
 
   it('finds two nodes with the same name', async () => {
     await using crew = new Crew();
-    const a = crew.add(await startOurAgent({ name: 'a' }));
-    const first = crew.add(await startOurAgent({ name: 'twin', flags: [`-join=${a.address}`] }));
-    const second = crew.add(await startOurAgent({ name: 'twin' }));
+    const a = crew.add(await startFolkmootAgent({ name: 'a' }));
+    const first = crew.add(
+      await startFolkmootAgent({ name: 'twin', flags: [`-join=${a.address}`] }),
+    );
+    const second = crew.add(await startFolkmootAgent({ name: 'twin' }));
     // A newcomer that asks is refused. One that is asked is a surprise.
     await a.rpc((client) => client.join([second.address])).catch(() => 0);
     const { text, remedy, exitCode } = await finds(a, 'names', 'fail');
@@ -119,7 +121,9 @@ describe.concurrent('the doctor', () => {
 
   it('warns of a receive buffer that the kernel clips', async () => {
     const preload = new URL('../../support/clipped-buffer.mjs', import.meta.url).href;
-    await using a = await startOurAgent({ environment: { NODE_OPTIONS: `--import=${preload}` } });
+    await using a = await startFolkmootAgent({
+      environment: { NODE_OPTIONS: `--import=${preload}` },
+    });
     const { text, remedy } = await finds(a, 'receive-buffer', 'warn');
     expect(text).toContain('bursts may be lost');
     expect(remedy).toContain('sysctl -w net.core.rmem_max=4194304');

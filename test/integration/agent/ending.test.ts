@@ -8,8 +8,8 @@ import { describe, expect, it } from 'vitest';
 
 import { gracefulLeaveMsMax } from '../../../src/agent/run-agent.ts';
 import { Crew } from '../../support/crew.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import { freePort } from '../../support/ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -21,8 +21,8 @@ const slow = '-profile=wan';
 describe.concurrent('a leave', () => {
   it('that takes longer than Serf waits for is given up, with exit code 1', async () => {
     await using crew = new Crew();
-    const other = crew.add(await startOurAgent({ flags: [slow] }));
-    const agent = crew.add(await startOurAgent({ flags: [slow, `-join=${other.address}`] }));
+    const other = crew.add(await startFolkmootAgent({ flags: [slow] }));
+    const agent = crew.add(await startFolkmootAgent({ flags: [slow, `-join=${other.address}`] }));
     agent.signal('SIGINT');
     await agent.says('requesting graceful leave from Serf');
     // Its time goes on while it does not.
@@ -42,9 +42,9 @@ describe.concurrent('a leave', () => {
     ['interrupt', 'SIGTERM', 'SIGINT', { leave_on_terminate: true }],
   ])('is cut short by another %s (%s, %s), with exit code 1', async (_, first, second, config) => {
     await using crew = new Crew();
-    const other = crew.add(await startOurAgent({ flags: [slow] }));
+    const other = crew.add(await startFolkmootAgent({ flags: [slow] }));
     const agent = crew.add(
-      await startOurAgent({ config: { ...config }, flags: [slow, `-join=${other.address}`] }),
+      await startFolkmootAgent({ config: { ...config }, flags: [slow, `-join=${other.address}`] }),
     );
     agent.signal(first);
     await agent.says('requesting graceful leave from Serf');
@@ -61,7 +61,7 @@ describe.concurrent('an agent', () => {
     const doom = join(folder, 'doom');
     const preload = new URL('../../support/worker-doom.mjs', import.meta.url).href;
     const agent = crew.add(
-      await startOurAgent({
+      await startFolkmootAgent({
         environment: { NODE_OPTIONS: `--import=${preload}`, FOLKMOOT_TEST_DOOM: doom },
       }),
     );
@@ -73,14 +73,15 @@ describe.concurrent('an agent', () => {
   it('with name conflict resolution turned off keeps its name despite a conflict', async () => {
     await using crew = new Crew();
     const config = { disable_name_resolution: true };
-    const first = crew.add(await startOurAgent({ name: 'same', config }));
-    const second = crew.add(await startOurAgent({ name: 'same', config }));
-    const one = crew.add(await startOurAgent({ flags: [`-join=${first.address}`] }));
-    const two = crew.add(await startOurAgent({ flags: [`-join=${second.address}`] }));
+    const first = crew.add(await startFolkmootAgent({ name: 'same', config }));
+    const second = crew.add(await startFolkmootAgent({ name: 'same', config }));
+    const one = crew.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
+    const two = crew.add(await startFolkmootAgent({ flags: [`-join=${second.address}`] }));
     await two.rpc((client) => client.join([one.address]));
     // It tells the first of the second itself: by chance that could take several push/pulls.
     await two.rpc((client) => client.join([first.address]));
-    const hearsOfTheOther = ({ text }: OurAgent): boolean => text.includes('uses a known name');
+    const hearsOfTheOther = ({ text }: FolkmootAgent): boolean =>
+      text.includes('uses a known name');
     await waitFor(() => hearsOfTheOther(first) || hearsOfTheOther(second), {
       describe: 'one of them hears of the other',
       deadlineMs: 60_000,
@@ -99,7 +100,7 @@ describe.concurrent('an agent', () => {
 
   it('runs without the metrics servers that are not there, and says that they are not', async () => {
     const nobody = await freePort('127.0.0.1');
-    await using agent = await startOurAgent({
+    await using agent = await startFolkmootAgent({
       config: { statsite_addr: `127.0.0.1:${nobody}`, statsd_addr: 'nowhere.invalid:8125' },
     });
     await agent.says(/\[ERR\] agent: Error connecting to statsite! Err: .*ECONNREFUSED/);
@@ -111,7 +112,7 @@ describe.concurrent('an agent', () => {
 
   it('that is stopped while it joins has that in its log, where programs read it', async () => {
     await using mute = await startMuteServer();
-    await using agent = await launchOurAgent({
+    await using agent = await launchFolkmootAgent({
       flags: [`-join=127.0.0.1:${mute.port}`, slow, '-log-format=json'],
     });
     // What it logs is held back until then: the RPC port is there when it joins.

@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 
 it('an agent names the key of each limit that refuses a service', async () => {
   const config = {
@@ -11,7 +11,7 @@ it('an agent names the key of each limit that refuses a service', async () => {
     registry_services_per_node_max: 1,
     registry_node_bytes_max: 1_024,
   };
-  await using agent = await startOurAgent({ config });
+  await using agent = await startFolkmootAgent({ config });
   await agent.rpc(async (client) => {
     const register = (input: object) => client.ask('folkmoot-register', input);
     await expect(register({ service: 'a', tags: ['x'.repeat(2_000)] })).rejects.toThrow(

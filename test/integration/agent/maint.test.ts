@@ -2,11 +2,11 @@
 
 import { expect, it } from 'vitest';
 
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 
 it('takes a service or the node out, lists both, and puts them back', async () => {
-  await using agent = await startOurAgent({ name: 'a', flags: ['-registry'] });
+  await using agent = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
   const run = (line: string) =>
     new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();
   const out = async (line: string) => (await run(line)).out;
@@ -29,7 +29,7 @@ it('takes a service or the node out, lists both, and puts them back', async () =
 });
 
 it('says which services the maintenance of a node takes out, beside its usual output', async () => {
-  await using agent = await startOurAgent({ name: 'a', flags: ['-registry'] });
+  await using agent = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
   const run = (line: string) =>
     new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();
   const out = 'Maintenance is on for the node.\n';

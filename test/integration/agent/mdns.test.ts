@@ -13,7 +13,7 @@ import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import type { MdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import { Crew } from '../../support/crew.ts';
 import { loopbackName } from '../../support/host.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 let clusters = 0;
@@ -77,7 +77,7 @@ describe('members of a cluster', () => {
     );
     await node.ready();
     crew.add(
-      await startOurAgent({
+      await startFolkmootAgent({
         name: 'agent',
         flags: [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`],
       }),
@@ -89,9 +89,9 @@ describe('members of a cluster', () => {
     await using crew = new Crew();
     const cluster = newCluster();
     const flags = [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`];
-    const first = crew.add(await startOurAgent({ name: 'first', flags }));
+    const first = crew.add(await startFolkmootAgent({ name: 'first', flags }));
     expect(first.text).toContain(`mDNS cluster: ${cluster}`);
-    const second = crew.add(await startOurAgent({ name: 'second', flags }));
+    const second = crew.add(await startFolkmootAgent({ name: 'second', flags }));
     // Either may find the other first, and nobody dials a live member.
     await waitFor(() => (first.text + second.text).includes('agent.mdns: Joined 1 hosts'), {
       deadlineMs: 60_000,

@@ -9,7 +9,7 @@ import { LogFile, FileTaken } from '../../../src/snapshot/log-file.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
 import { lockFile } from '../../../src/system/lock-file.ts';
 import { Crew } from '../../support/crew.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { findProgram } from '../../support/programs.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
@@ -26,8 +26,8 @@ describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner',
     await using crew = new Crew();
     const path = pathOf(crew);
     const flags = ['-registry', `${flag}=${path}`];
-    const first = crew.add(await startOurAgent({ flags }));
-    const second = crew.add(await launchOurAgent({ flags }));
+    const first = crew.add(await startFolkmootAgent({ flags }));
+    const second = crew.add(await launchFolkmootAgent({ flags }));
     expect(await second.exitCode()).toBe(1);
     expect(second.text).toContain(`${text} ${path}`);
     await first.rpc((client) => client.ask('folkmoot-register', { service: 'of-first' }));

@@ -8,8 +8,8 @@ import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { hasTerminals } from '../../support/host.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
@@ -20,7 +20,7 @@ const diskBytes = 16 * 4_096;
 /** Before a command: a shell that does this, and knows the command as `"$@"`. */
 const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bash'];
 
-const emit = (agent: OurAgent, name: string): Promise<void> =>
+const emit = (agent: FolkmootAgent, name: string): Promise<void> =>
   agent.rpc((client) => client.emit(name, undefined, { coalesce: false }));
 
 it.skipIf(!isRoot)('a full disk under the log costs lines, and none that come later', async () => {
@@ -29,7 +29,7 @@ it.skipIf(!isRoot)('a full disk under the log costs lines, and none that come la
   const log = join(folder, 'agent.log');
   const filler = join(folder, 'filler');
   const prefix = shell(`exec "$@" >>'${log}'`);
-  const agent = crew.add(await launchOurAgent({ name: 'logged', prefix }));
+  const agent = crew.add(await launchFolkmootAgent({ name: 'logged', prefix }));
   const isLogged = (what: string): Promise<unknown> =>
     waitFor(async () => (await readFile(log, 'utf8')).includes(what), {
       describe: `the log has ${what}`,
@@ -60,7 +60,7 @@ it.runIf(hasTerminals)(
     const line = `trap : HUP; \${*@Q}; echo \\$? >'${exitCode}'`;
     const prefix = shell(`exec script --quiet --command "${line}" /dev/null`);
     const environment = { SHELL: '/bin/sh' };
-    const agent = crew.add(await startOurAgent({ name: 'on-terminal', prefix, environment }));
+    const agent = crew.add(await startFolkmootAgent({ name: 'on-terminal', prefix, environment }));
 
     // With `script` the terminal goes.
     agent.signal('SIGKILL');

@@ -1,4 +1,4 @@
-/** The subcommands that only Folkmoot agents know, against agents of ours as processes. */
+/** The subcommands that only Folkmoot agents know, against Folkmoot agents as processes. */
 // @module-tag long
 
 import { createSocket } from 'node:dgram';
@@ -10,25 +10,25 @@ import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { loopbackName } from '../../support/host.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-function begin(agent: OurAgent, line: string): RunningSubcommand {
+function begin(agent: FolkmootAgent, line: string): RunningSubcommand {
   return new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress });
 }
 
-function run(agent: OurAgent, line: string) {
+function run(agent: FolkmootAgent, line: string) {
   return begin(agent, line).end();
 }
 
 describe.concurrent('the registry on the command line', () => {
   it('offers a service, shows it at another agent as it comes and goes, and resolves it', async () => {
     await using crew = new Crew();
-    const a = crew.add(await startOurAgent({ name: 'a', flags: ['-registry'] }));
+    const a = crew.add(await startFolkmootAgent({ name: 'a', flags: ['-registry'] }));
     const b = crew.add(
-      await startOurAgent({ name: 'b', flags: ['-registry', `-join=${a.address}`] }),
+      await startFolkmootAgent({ name: 'b', flags: ['-registry', `-join=${a.address}`] }),
     );
     const watching = begin(b, 'watch api');
     const registered = await run(a, 'register -service api -port 8080 -tag v2 -meta x=1 -zone z');
@@ -55,7 +55,7 @@ describe.concurrent('the registry on the command line', () => {
   });
 
   it('accepts the reports of a TTL check, and says which checks a client may not register', async () => {
-    await using a = await startOurAgent({ name: 'a', flags: ['-registry'] });
+    await using a = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
     await run(a, 'register -service batch -port 9 -ttl 1m');
     expect((await run(a, 'resolve batch')).exitCode).toBe(1);
     expect((await run(a, 'report batch')).exitCode).toBe(0);
@@ -68,7 +68,7 @@ describe.concurrent('the registry on the command line', () => {
 
   it('takes a wide record, and names the key of a limit that refuses one', async () => {
     const config = { registry: true, registry_tags_max: 1 };
-    await using a = await startOurAgent({ name: 'a', config });
+    await using a = await startFolkmootAgent({ name: 'a', config });
     await run(a, 'register -service Node_Exporter -warning-weight 0 -tagged-address wan=[::1]:80');
     expect((await run(a, 'resolve node_exporter')).out).toBe('127.0.0.1\n');
     const resolved = a.rpc((client) =>
@@ -84,7 +84,7 @@ describe.concurrent('the registry on the command line', () => {
   });
 
   it('names the key that limits a response, an event and a query', async () => {
-    await using a = await startOurAgent({ flags: ['-event-handler=query:big=seq 1000'] });
+    await using a = await startFolkmootAgent({ flags: ['-event-handler=query:big=seq 1000'] });
     const large = new Uint8Array(1_100);
     await a.rpc(async (client) => {
       await expect(client.emit('e', large)).rejects.toThrow('user_event_size_limit');
@@ -95,7 +95,7 @@ describe.concurrent('the registry on the command line', () => {
   });
 
   it('says how to turn a registry on that is off', async () => {
-    await using a = await startOurAgent();
+    await using a = await startFolkmootAgent();
     const { exitCode, err } = await run(a, 'services');
     expect(exitCode).toBe(1);
     expect(err).toContain('folkmoot agent -registry');
@@ -103,7 +103,7 @@ describe.concurrent('the registry on the command line', () => {
 });
 
 it('an agent reports what it refused by reason, beside the statistics of Serf’s agent', async () => {
-  await using a = await startOurAgent({
+  await using a = await startFolkmootAgent({
     name: 'a',
     flags: ['-discover=x', `-mdns-iface=${loopbackName}`],
   });
@@ -134,8 +134,8 @@ it('an agent reports what it refused by reason, beside the statistics of Serf’
 describe.concurrent('an agent’s view of other members', () => {
   it('explains a member’s status, and fails for an unknown member', async () => {
     await using crew = new Crew();
-    const a = crew.add(await startOurAgent({ name: 'a' }));
-    crew.add(await startOurAgent({ name: 'b', flags: [`-join=${a.address}`] }));
+    const a = crew.add(await startFolkmootAgent({ name: 'a' }));
+    crew.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${a.address}`] }));
     // It may have answered the one that joined before it took in what that one said.
     await waitFor(async () => (await run(a, 'why b')).out.startsWith('b is alive, as a sees it'), {
       describe: 'a knows b',

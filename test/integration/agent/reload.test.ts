@@ -6,18 +6,21 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-async function reload(agent: OurAgent, config: Readonly<Record<string, unknown>>): Promise<void> {
+async function reload(
+  agent: FolkmootAgent,
+  config: Readonly<Record<string, unknown>>,
+): Promise<void> {
   await agent.configure(config);
   agent.signal('SIGHUP');
 }
 
 /** How each instance of a service is, as the agent's registry has it. */
-async function health(agent: OurAgent, service: string): Promise<readonly string[]> {
+async function health(agent: FolkmootAgent, service: string): Promise<readonly string[]> {
   const found = await agent.rpc((client) =>
     client.ask('folkmoot-resolve', { service, healthy: false }),
   );
@@ -27,7 +30,10 @@ async function health(agent: OurAgent, service: string): Promise<readonly string
 
 describe.concurrent('a reload', () => {
   it('changes the log level, and keeps the old level if the new one is invalid', async () => {
-    await using agent = await startOurAgent({ logLevel: 'file', config: { log_level: 'ERR' } });
+    await using agent = await startFolkmootAgent({
+      logLevel: 'file',
+      config: { log_level: 'ERR' },
+    });
     const heard = async (name: string): Promise<void> => {
       await agent.rpc((client) => client.emit(name, new Uint8Array(0), { coalesce: false }));
     };
@@ -49,7 +55,9 @@ describe.concurrent('a reload', () => {
     const folder = crew.add(temporaryFolder()).path;
     const seen = join(folder, 'seen');
     const record = (text: string) => `user=echo ${text} $SERF_USER_EVENT >> ${seen}`;
-    const agent = crew.add(await startOurAgent({ config: { event_handlers: [record('old')] } }));
+    const agent = crew.add(
+      await startFolkmootAgent({ config: { event_handlers: [record('old')] } }),
+    );
     const said = async (line: string): Promise<void> => {
       await waitFor(async () => (await readFile(seen, 'utf8')).split('\n').includes(line), {
         describe: `the script wrote ${line}`,
@@ -78,7 +86,7 @@ describe.concurrent('a reload', () => {
       zone: 'z1',
       services: [{ service: 'web', port: 80, checks }],
     });
-    const agent = crew.add(await startOurAgent({ config: web(script('good', 0)) }));
+    const agent = crew.add(await startFolkmootAgent({ config: web(script('good', 0)) }));
     const isHealthy = (wanted: string) =>
       waitFor(async () => (await health(agent, 'web')).join() === wanted, {
         describe: `web is ${wanted}`,
@@ -105,7 +113,7 @@ describe.concurrent('a reload', () => {
       tags: { role: 'web' },
       services: [{ service: 'web', port: 80, checks: [{ script: ['true'] }] }],
     };
-    await using agent = await startOurAgent({ config });
+    await using agent = await startFolkmootAgent({ config });
     await agent.configureText('{ "tags": { "role": "db" }, ');
     agent.signal('SIGHUP');
     await agent.says(/^==> Failed to reload configs: .*agent\.json: this is not valid JSON/m);

@@ -9,18 +9,18 @@ import { describe, expect, it } from 'vitest';
 import { createNode, formatAddress } from '../../../src/index.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgentOptions } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** An agent with an HTTP port. `config` gets a folder for its state. */
-async function start(config: (folder: string) => object, options: OurAgentOptions = {}) {
+async function start(config: (folder: string) => object, options: FolkmootAgentOptions = {}) {
   const folder = makeFolder();
   const address = `127.0.0.1:${await freePort('127.0.0.1')}`;
   const all = (more = {}) => ({ http_addr: address, ...config(folder), ...more });
-  const agent = await startOurAgent({ name: 'app', ...options, config: all() });
+  const agent = await startFolkmootAgent({ name: 'app', ...options, config: all() });
   const url = (path: string) => `http://${address}/v1/agent/${path}`;
   const headers = { connection: 'close' };
   return {

@@ -4,13 +4,14 @@
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
 
 it('an agent that is forced to leave right after SIGTERM ends as left, not as failed', async () => {
   await using crew = new Crew();
-  const first = crew.add(await startOurAgent());
-  const join = async () => crew.add(await startOurAgent({ flags: [`-join=${first.address}`] }));
+  const first = crew.add(await startFolkmootAgent());
+  const join = async () =>
+    crew.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
   const [witness, ...retired] = await Promise.all([join(), join(), join()]);
   const all = [first, witness, ...retired];
   await allSee(all, aliveView(all));

@@ -17,8 +17,8 @@ import { describe, expect, it } from 'vitest';
 import type { Examination } from '../../../src/diagnostics/doctor/examination.ts';
 import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -27,7 +27,7 @@ const stuckDisk = fileURLToPath(new URL('../../support/stuck-disk.cjs', import.m
 const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bash'];
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort('127.0.0.1')}`;
 
-async function warnings(agent: OurAgent, check: string): Promise<string> {
+async function warnings(agent: FolkmootAgent, check: string): Promise<string> {
   const { findings } = (await agent.rpc((rpc) => rpc.ask('folkmoot-doctor', {}))) as Examination;
   const found = findings.filter((one) => one.check === check && one.verdict === 'warn');
   return found.map(({ text }) => text).join('\n');
@@ -42,7 +42,7 @@ describe.concurrent('an agent', () => {
     await writeFile(keyring, JSON.stringify([first]));
     const [http, dns] = [await freeAddress(), await freeAddress()];
     const files = { data_dir: folder, keyring_file: keyring, tags_file: join(folder, 'tags') };
-    const agent = await startOurAgent({
+    const agent = await startFolkmootAgent({
       config: { ...files, http_addr: http, dns_addr: dns },
       environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
     });
@@ -79,7 +79,7 @@ describe.concurrent('an agent', () => {
 
   it('keeps running when the reader of its log has ended', async () => {
     await using crew = new Crew();
-    const agent = crew.add(await startOurAgent());
+    const agent = crew.add(await startFolkmootAgent());
     agent.child.process.stdout?.destroy();
     await waitFor(async () => (await warnings(agent, 'resources')).includes('log lines are lost'));
     await agent.rpc((client) => client.leave());
@@ -94,7 +94,7 @@ describe.concurrent('an agent', () => {
     const held = crew.add(await open(pipe, constants.O_RDWR | constants.O_NONBLOCK));
     await expect(held.writeFile(Buffer.alloc(2 ** 22))).rejects.toThrow('EAGAIN');
     const prefix = shell(`exec "$@" >'${pipe}'`);
-    const agent = crew.add(await launchOurAgent({ prefix }));
+    const agent = crew.add(await launchFolkmootAgent({ prefix }));
     await waitFor(() => agent.view().catch(() => undefined));
     agent.signal('SIGTERM');
     expect(await agent.exitCode()).toBe(1);
@@ -116,7 +116,7 @@ describe.concurrent('an agent', () => {
       }));
       const services = Array.from({ length: 30 }, (_, at) => ({ service: `s${at}`, port, checks }));
       const prefix = shell('ulimit -n 128; exec "$@"');
-      const agent = crew.add(await startOurAgent({ prefix, config: { services } }));
+      const agent = crew.add(await startFolkmootAgent({ prefix, config: { services } }));
       await agent.says('health checks run late');
       expect(await warnings(agent, 'resources')).toContain('health checks run late');
 

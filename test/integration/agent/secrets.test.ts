@@ -25,7 +25,7 @@ import { kubernetesSource } from '../../../src/seeds/kubernetes.ts';
 import { certificates } from '../../support/certificates.ts';
 import { keptWarnings } from '../../support/kept-log.ts';
 import { KeptSpans } from '../../support/kept-spans.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -112,7 +112,7 @@ async function ofAgent(): Promise<Outputs> {
       env: { DB_PASSWORD: marked('variable') },
     },
   ].map((check) => ({ ...check, intervalMs: 1_000 }));
-  await using agent = await startOurAgent({
+  await using agent = await startFolkmootAgent({
     environment: {
       ...variables,
       ...syslog.environment,
@@ -254,7 +254,10 @@ async function ofKeyFiles(): Promise<Outputs> {
     http_key_file: await file('key', certificates.server.key),
     keyring_file: await file('keyring', JSON.stringify([key('ring')])),
   };
-  await using agent = await startOurAgent({ config, flags: [`-snapshot=${folder.path}/snapshot`] });
+  await using agent = await startFolkmootAgent({
+    config,
+    flags: [`-snapshot=${folder.path}/snapshot`],
+  });
   const outputs: Outputs = {};
   const changes = [`-install=${key('new')}`, `-remove=${key('ring')}`, `-use=${key('unknown')}`];
   for (const command of [...changes.map((flag) => `keys ${flag}`), 'info', 'doctor']) {

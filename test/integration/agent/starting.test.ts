@@ -9,19 +9,19 @@ import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { hasProc } from '../../support/host.ts';
-import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 /** Resolves as soon as `pkill folkmoot` would find the agent. */
-function named({ pid }: OurAgent): Promise<unknown> {
+function named({ pid }: FolkmootAgent): Promise<unknown> {
   return waitFor(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'folkmoot\n', { everyMs: 1 });
 }
 
 describe.concurrent('an agent that is starting', () => {
   it.runIf(hasProc)('reloads after an early SIGHUP', async () => {
-    await using agent = await launchOurAgent({});
+    await using agent = await launchFolkmootAgent({});
     await named(agent);
     agent.signal('SIGHUP');
     agent.signal('SIGUSR2');
@@ -30,7 +30,7 @@ describe.concurrent('an agent that is starting', () => {
   });
 
   it.runIf(hasProc)('ends on an early SIGTERM, by itself', async () => {
-    await using agent = await launchOurAgent({});
+    await using agent = await launchFolkmootAgent({});
     await named(agent);
     agent.signal('SIGTERM');
     expect(await agent.exitCode()).toBe(1);
@@ -41,7 +41,7 @@ describe.concurrent('an agent that is starting', () => {
     await using crew = new Crew();
     const pipe = join(crew.add(temporaryFolder()).path, 'config');
     execFileSync('mkfifo', [pipe]);
-    const agent = crew.add(await launchOurAgent({ flags: [`-config-file=${pipe}`] }));
+    const agent = crew.add(await launchFolkmootAgent({ flags: [`-config-file=${pipe}`] }));
     // Opening a pipe for writing waits for its reader.
     const writer = await open(pipe, 'w');
     agent.signal('SIGINT');
@@ -58,8 +58,8 @@ describe.concurrent('an agent that is starting', () => {
     const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >'${told}'\n`;
     await writeFile(join(folder, 'systemd-notify'), script, { mode: 0o755 });
     const environment = { NOTIFY_SOCKET: '@unit', PATH: `${folder}:${process.env['PATH']}` };
-    const agent = crew.add(await startOurAgent({ environment, flags: ['-min-members=2'] }));
-    const other = crew.add(await startOurAgent());
+    const agent = crew.add(await startFolkmootAgent({ environment, flags: ['-min-members=2'] }));
+    const other = crew.add(await startFolkmootAgent());
     expect(existsSync(told)).toBe(false);
     await other.rpc((client) => client.join([agent.address]));
     expect(await waitFor(() => readFile(told, 'utf8').catch(() => ''))).toBe('@unit --ready\n');

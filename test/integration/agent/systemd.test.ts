@@ -11,21 +11,21 @@ import { describe, expect, it } from 'vitest';
 
 import { bootWaitMsMax } from '../../../src/agent/daemon/notify-ready.ts';
 import { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgentOptions } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at } from '../node/embedded.ts';
 
 const newKey = (): string => randomBytes(32).toString('base64');
 
-async function underSystemd(crew: Crew, options: OurAgentOptions) {
+async function underSystemd(crew: Crew, options: FolkmootAgentOptions) {
   const { path } = crew.add(temporaryFolder());
   const file = join(path, 'told');
   const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >>'${file}'\n`;
   await writeFile(join(path, 'systemd-notify'), script, { mode: 0o755 });
   const environment = { NOTIFY_SOCKET: '@unit', PATH: `${path}:${process.env['PATH']}` };
-  const agent = crew.add(await startOurAgent({ ...options, environment }));
+  const agent = crew.add(await startFolkmootAgent({ ...options, environment }));
   const told = (index: number): Promise<string> =>
     waitFor(async () => (await readFile(file, 'utf8')).split('\n')[index], {
       deadlineMs: bootWaitMsMax + 30_000,

@@ -4,16 +4,16 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { hasTerminals } from '../../support/host.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { folkmoot, Session } from '../../support/session.ts';
 
 const escape = '\u001B[';
 
-let agent: OurAgent;
+let agent: FolkmootAgent;
 
 beforeAll(async () => {
-  agent = await startOurAgent({ name: 'a', flags: ['-tag=role=web'] });
+  agent = await startFolkmootAgent({ name: 'a', flags: ['-tag=role=web'] });
 });
 
 afterAll(async () => {
@@ -51,7 +51,7 @@ describe.runIf(hasTerminals).concurrent('a terminal', () => {
 
   it('gets no control character of a name, a tag or a payload from any subcommand', async () => {
     const name = `b${escape}31m\u009B1m\nFORGED`;
-    await using odd = await startOurAgent({ name, flags: [`-tag=k=${name}`, '-registry'] });
+    await using odd = await startFolkmootAgent({ name, flags: [`-tag=k=${name}`, '-registry'] });
     const environment = { FOLKMOOT_RPC_ADDR: odd.rpcAddress, NO_COLOR: '1', N: name };
     const start = (line: string) => new Session(`exec ${folkmoot} ${line}`, environment);
     await odd.rpc((client) => client.ask('folkmoot-register', { service: 'web', tags: [name] }));
@@ -70,7 +70,7 @@ describe.runIf(hasTerminals).concurrent('a terminal', () => {
   });
 
   it('follows the members in place, and is as it was after Ctrl-C, with exit code 0', async () => {
-    await using own = await startOurAgent({ name: 'b' });
+    await using own = await startFolkmootAgent({ name: 'b' });
     const watching = open(`members -watch -rpc-addr=${own.rpcAddress}`);
     await watching.shows('alive');
     expect(watching.text).toContain(`${escape}?1049h`);

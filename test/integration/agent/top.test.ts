@@ -4,20 +4,20 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
 import { hasTerminals } from '../../support/host.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { folkmoot, Session } from '../../support/session.ts';
 
 const leaveScreen = '\u001B[?1049l';
 
 const crew = new Crew();
-let agent: OurAgent;
-let other: OurAgent;
+let agent: FolkmootAgent;
+let other: FolkmootAgent;
 
 beforeAll(async () => {
   const config = { services: [{ service: 'web', port: 80, checks: [{ ttlMs: 60_000 }] }] };
-  agent = crew.add(await startOurAgent({ name: 'a', config }));
-  other = crew.add(await startOurAgent({ name: 'b', flags: [`-join=${agent.address}`] }));
+  agent = crew.add(await startFolkmootAgent({ name: 'a', config }));
+  other = crew.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${agent.address}`] }));
 });
 
 afterAll(() => crew[Symbol.asyncDispose]());

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 
 const program = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
@@ -28,11 +28,11 @@ function folkmoot(line: string, environment: Readonly<Record<string, string>>): 
   });
 }
 
-let agent: OurAgent;
+let agent: FolkmootAgent;
 let dead = '';
 
 beforeAll(async () => {
-  agent = await startOurAgent({ name: 'a', config: { rpc_auth: 'sesame' } });
+  agent = await startFolkmootAgent({ name: 'a', config: { rpc_auth: 'sesame' } });
   dead = `127.0.0.1:${await freePort('127.0.0.1')}`;
 });
 

@@ -18,7 +18,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
@@ -86,11 +86,11 @@ it('requests outlive a killed agent and its restart, but not a frozen machine', 
   const flags = [`-join=${at(node)}`];
   const [well, frozen] = [await patientServers(), await patientServers()];
   const agentOf = (tag: string, { services }: typeof well) =>
-    startOurAgent({
+    startFolkmootAgent({
       flags,
       config: { services: services.map((one) => ({ ...one, tags: [tag] })) },
     });
-  await using witness = await startOurAgent({ flags: [...flags, '-registry'] });
+  await using witness = await startFolkmootAgent({ flags: [...flags, '-registry'] });
   await using observer = await createObserver({ address: witness.rpcAddress });
   const readers = [registry, observer.registry];
   const offered = (tag: string) =>

@@ -31,7 +31,7 @@ const ofServer = ['ft_fs', 'port', 'raft_vsn', 'wan_join_port'];
 /** What a node has as metadata in the recordings. Here that is its tags. */
 const ofNode = ['rack'];
 
-/** What checks found is in words of our own: that somebody answered, and that nobody did. */
+/** What checks found is in Folkmoot's own words: that somebody answered, and that nobody did. */
 const ofAnswers = /^(?:(?:HTTP )?(?:GET|POST) |TCP connect |dial tcp |gRPC |rpc error: )/i;
 const ofSilence =
   /^(?:TTL expired|no report within .*|timed out.*|.*context deadline .*|fork\/exec .*|.* ENOENT)$/i;

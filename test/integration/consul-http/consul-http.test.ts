@@ -3,20 +3,20 @@
 import Consul from 'consul';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
-import type { OurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const crew = new Crew();
 const token = 'secret';
 let port = 0;
-let other: OurAgent;
+let other: FolkmootAgent;
 
 beforeAll(async () => {
   port = await freePort('127.0.0.1');
   const config = { http_write_token: token, http_hosts: ['consul.example'] };
-  const first = await startOurAgent({
+  const first = await startFolkmootAgent({
     name: 'n1',
     flags: [`-http-addr=127.0.0.1:${port}`],
     config,
@@ -24,7 +24,11 @@ beforeAll(async () => {
   crew.add(first);
   const services = [{ service: 'web', port: 8_080, tags: ['v1'] }];
   other = crew.add(
-    await startOurAgent({ name: 'n2', flags: [`-join=${first.address}`], config: { services } }),
+    await startFolkmootAgent({
+      name: 'n2',
+      flags: [`-join=${first.address}`],
+      config: { services },
+    }),
   );
 });
 
@@ -63,7 +67,7 @@ describe('the agent itself', () => {
   it('leaves the cluster, answers, and ends', async () => {
     const own = await freePort('127.0.0.1');
     const flags = [`-http-addr=127.0.0.1:${own}`];
-    const leaving = crew.add(await startOurAgent({ name: 'n3', flags }));
+    const leaving = crew.add(await startFolkmootAgent({ name: 'n3', flags }));
     const answer = await fetch(`http://127.0.0.1:${own}/v1/agent/leave`, { method: 'PUT' });
     expect(answer.status).toBe(200);
     expect(await leaving.exitCode()).toBe(0);

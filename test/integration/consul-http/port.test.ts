@@ -15,7 +15,7 @@ import { createNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { ConsulHttpServer } from '../../../src/ports/consul-http/consul-http-server.ts';
 import { certificates } from '../../support/certificates.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -73,7 +73,10 @@ describe('a port with TLS', () => {
       http_cert_file: join(home.path, 'cert.pem'),
       http_key_file: join(home.path, 'key.pem'),
     };
-    await using agent = await startOurAgent({ flags: [`-http-addr=127.0.0.1:${port}`], config });
+    await using agent = await startFolkmootAgent({
+      flags: [`-http-addr=127.0.0.1:${port}`],
+      config,
+    });
     const { subject } = await askSafely(port);
     await write(other);
     agent.signal('SIGHUP');
@@ -119,7 +122,7 @@ describe('a port without TLS', () => {
 it('takes a token from the query under any host name, and does not log it', async () => {
   const port = await freePort('127.0.0.1');
   const config = { http_addr: `127.0.0.1:${port}`, http_write_token: 'made-up' };
-  await using agent = await startOurAgent({ config });
+  await using agent = await startFolkmootAgent({ config });
   const put = async (query: string, body: string): Promise<number | undefined> => {
     const path = `/v1/agent/service/register?${query}`;
     const headers = { Host: 'consul:8500' };

@@ -89,13 +89,13 @@ describe('a registry of prom-client', () => {
   it.each([Registry.PROMETHEUS_CONTENT_TYPE, Registry.OPENMETRICS_CONTENT_TYPE] as const)(
     'has them beside its own, merged or not, as %s',
     async (contentType) => {
-      const [own, ours] = [new Registry(), new Registry()];
-      for (const register of [own, ours]) register.setContentType(contentType as never);
+      const [own, folkmoot] = [new Registry(), new Registry()];
+      for (const register of [own, folkmoot]) register.setContentType(contentType as never);
       new Counter({ name: 'orders_total', help: 'Orders', registers: [own] }).inc();
-      registerMetrics(node, ours);
+      registerMetrics(node, folkmoot);
       const accept = contentType.split(';')[0];
       const { text } = await metricsText(node, accept);
-      const merged = await Registry.merge([own, ours]).metrics();
+      const merged = await Registry.merge([own, folkmoot]).metrics();
       const mergedValues = valuesIn(merged);
       expect(mergedValues.get('orders_total')).toBe(1);
       const names = (of: string) => [...valuesIn(of.replaceAll('.0"', '"')).keys()].toSorted();

@@ -23,9 +23,9 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     ['another label', { label: 'blue' }, { label: 'green' }],
     ['a label here only', {}, { label: 'green' }],
     ['a label there only', { label: 'blue' }, {}],
-  ])('%s cannot join a cluster, and the error hints at the cause', async (_, theirs, ours) => {
+  ])('%s cannot join a cluster, and the error hints at the cause', async (_, theirs, own) => {
     await using a = await embed('a', { runtime, ...theirs });
-    await using b = await embed('b', { runtime, ...ours });
+    await using b = await embed('b', { runtime, ...own });
     const [failure] = failuresOf(await rejection(b.join([at(a)])));
     expect(failure?.address).toBe(at(a));
     expect(['closed', 'undecryptable', 'unreadable', 'remote-error']).toContain(failure?.reason);

@@ -1,4 +1,4 @@
-/** Keys of a whole cluster of ours: rotated under traffic, listed, and honest about who did not do it. */
+/** Keys of a whole Folkmoot cluster: rotated under traffic, listed, and honest about who did not do it. */
 // @module-tag long
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -41,7 +41,7 @@ export class PlumbedProgram extends Child {
     const args = ['--require', killer, program];
     super({ command: process.execPath, args, ipc: true });
     this.process.on('message', (message) => {
-      const told = message as Message; // Of our own program.
+      const told = message as Message; // Of the test's own program.
       if ('event' in told) this.events.push(told);
       else this.#answers.set(told.id, told);
     });

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { hasNamespaces } from '../../support/peers.ts';
 import { freePort } from '../../support/ports.ts';
 import { hasExited } from '../../support/processes.ts';
@@ -109,7 +109,7 @@ describe.concurrent('a command', () => {
 
 describe.concurrent('an agent', () => {
   it('warns of a failed seed only in its own words', async () => {
-    await using agent = await startOurAgent({ config: { retry_join: ['127.0.0.1:1'] } });
+    await using agent = await startFolkmootAgent({ config: { retry_join: ['127.0.0.1:1'] } });
     await agent.says('Join failed: 127.0.0.1:1');
     expect(agent.text).not.toContain('no seed could be joined');
   });
@@ -120,7 +120,7 @@ describe.concurrent('an agent', () => {
     const config = {
       retry_join: ['provider=aws secret_access_key=hush', 'no address', `exec=echo ${at(seed)}`],
     };
-    const agent = crew.add(await startOurAgent({ config }));
+    const agent = crew.add(await startFolkmootAgent({ config }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(agent.text).toMatch(/\[ERR\].*no seed provider "aws".*exec=COMMAND/);
     expect(agent.text).toContain("'no address' is not a valid address");

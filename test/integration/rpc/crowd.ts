@@ -9,7 +9,7 @@ import type { RpcClient } from 'folkmoot/rpc';
 import { expect } from 'vitest';
 
 import type { Crew } from '../../support/crew.ts';
-import { startOurAgent } from '../../support/our-agent.ts';
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { residentBytes } from '../../support/processes.ts';
 
 const connections = 1_000;
@@ -46,7 +46,7 @@ const oversized = Buffer.from(
 export async function crowdedAgent(crew: Crew) {
   const config = { user_event_size_limit: 1_200 };
   const agent = crew.add(
-    await startOurAgent({ name: 'crowded', flags: ['-log-level=info'], config }),
+    await startFolkmootAgent({ name: 'crowded', flags: ['-log-level=info'], config }),
   );
   const port = Number(agent.rpcAddress.slice('127.0.0.1:'.length));
   const clients = await connectAll(crew, port);

@@ -1,4 +1,4 @@
-/** A node with an RPC port, and our client at it by each of its methods: real sockets, real threads. */
+/** A node with an RPC port, and Folkmoot's client at it by each of its methods: real sockets, real threads. */
 // @module-tag long
 
 import { once } from 'node:events';
@@ -253,7 +253,9 @@ describe('the RPC port', () => {
     socket.resume();
     socket.write(Buffer.from('82a7436f6d6d616e64a76d656d62657273a353657101', 'hex'));
     await once(socket, 'end');
-    await waitFor(() => server.stats.connections === 1, { describe: 'only our client is left' });
+    await waitFor(() => server.stats.connections === 1, {
+      describe: 'only Folkmoot’s client is left',
+    });
     socket.destroy();
   });
 

@@ -1,7 +1,7 @@
 /**
  * What Serf makes of claims and intents, as small as it can be written: the rules of memberlist for
  * alive, suspect and dead, those of Serf for join and leave intents, and what a push/pull turns into.
- * Written from the description of Serf's behaviour, not from our engine, to be compared with it.
+ * Written from the description of Serf's behaviour, not from Folkmoot's engine, to be compared with it.
  */
 
 export interface ReferenceNode {
@@ -22,7 +22,7 @@ export interface Entry {
   readonly ip: string;
 }
 
-/** Ours alone: a push/pull that knows only of the end of an earlier incarnation cannot make a member leave. */
+/** Only in Folkmoot: a push/pull that knows only of the end of an earlier incarnation cannot make a member leave. */
 export function hasReturned(
   name: string,
   known: { readonly state: string; readonly incarnation: number } | undefined,
@@ -138,7 +138,7 @@ export class ReferenceSerf {
     }
   }
 
-  /** Ours alone: a time that others have of us and we have not may be that of a leave intent. */
+  /** Only in Folkmoot: a time that others have of us and we have not may be that of a leave intent. */
   #sayThatWeAreHere(time: number): void {
     this.#witness(time);
     const own = this.members.get(this.self);

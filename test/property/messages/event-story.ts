@@ -18,7 +18,7 @@ export type Step =
   | { readonly kind: 'cut'; readonly side: readonly string[]; readonly forMs: number }
   /** A new node, `j1`, `j2`, …, joins one that is there. */
   | { readonly kind: 'join'; readonly via: string; readonly ignoreOld: boolean }
-  /** A crash, and the process starts again: as our worker does with memory, or as a new process. */
+  /** A crash, and the process starts again: as Folkmoot's worker does with memory, or as a new process. */
   | {
       readonly kind: 'restart';
       readonly node: string;

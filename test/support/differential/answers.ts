@@ -144,12 +144,14 @@ function sortKey(item: unknown): string {
 
 /** Where two answers first differ; `undefined` if they do not. */
 export function firstDifference(consul: unknown, folkmoot: unknown, at = ''): string | undefined {
-  const [theirs, ours] = [consul, folkmoot].map((one) => JSON.stringify(one) as string | undefined);
-  if (theirs === ours) return undefined;
+  const [theirs, fromFolkmoot] = [consul, folkmoot].map(
+    (one) => JSON.stringify(one) as string | undefined,
+  );
+  if (theirs === fromFolkmoot) return undefined;
   const isNested = [consul, folkmoot].every((one) => typeof one === 'object' && one !== null);
   const [a, b] = [consul as Fields, folkmoot as Fields];
   if (!isNested || Array.isArray(a) !== Array.isArray(b) || a['length'] !== b['length']) {
-    return `${at}: Consul has ${theirs?.slice(0, 700)}, Folkmoot ${ours?.slice(0, 700)}`;
+    return `${at}: Consul has ${theirs?.slice(0, 700)}, Folkmoot ${fromFolkmoot?.slice(0, 700)}`;
   }
   for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
     const found = firstDifference(a[key], b[key], `${at}.${key}`);

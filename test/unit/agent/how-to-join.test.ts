@@ -23,8 +23,8 @@ describe('how another node joins', () => {
   });
 
   it('reaches beyond the machine where this node does', () => {
-    const [, ours, serfs] = howToJoin({ address: { ip: 'fd00::1', port: 1 } }, flags);
-    expect(ours).toContain('--join [fd00::1]:1 --bind 0.0.0.0:7946');
+    const [, folkmoot, serfs] = howToJoin({ address: { ip: 'fd00::1', port: 1 } }, flags);
+    expect(folkmoot).toContain('--join [fd00::1]:1 --bind 0.0.0.0:7946');
     expect(serfs).toBe('  serf agent -join [fd00::1]:1');
   });
 

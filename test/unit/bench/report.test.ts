@@ -19,13 +19,13 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
 const environment = 'Folkmoot 1, 2 cores';
 
-/** Takes 200 ms with Go agents and 100 ms with ours; the second run of a mixed cluster breaks off. */
+/** Takes 200 ms with Go agents and 100 ms with Folkmoot; the second run of a mixed cluster breaks off. */
 function scenarioLike(order: Kind[]): Scenario {
   return {
     name: 'start',
     title: 'Something',
     about: 'What is measured.',
-    kinds: ['go', 'ours', 'mixed'],
+    kinds: ['go', 'folkmoot', 'mixed'],
     figures: { delay: { unit: 'ms', better: 'lower', ceiling: 60_000 } },
     cases: [sized(3, 'lan')],
     quickCases: [],
@@ -34,7 +34,7 @@ function scenarioLike(order: Kind[]): Scenario {
       if (kind === 'mixed' && order.length > 3) throw new Error('no cluster');
       const delay = {
         go: [199, 200, 60_000],
-        ours: 100,
+        folkmoot: 100,
         mixed: 150,
         embedded: 0,
         plain: 0,
@@ -51,7 +51,7 @@ it('runs the kinds of a concurrent scenario together, and its repeats in turn', 
   const steps: string[] = [];
   const scenario: Scenario = {
     ...scenarioLike([]),
-    kinds: ['go', 'ours'],
+    kinds: ['go', 'folkmoot'],
     isConcurrent: true,
     run: async ({ kind }) => {
       steps.push(`start ${kind}`);
@@ -61,16 +61,16 @@ it('runs the kinds of a concurrent scenario together, and its repeats in turn', 
     },
   };
   const { rows } = await runScenario(scenario, { peer, repeats: 2, isQuick: false, say: () => {} });
-  const round = ['start go', 'start ours', 'end go', 'end ours'];
+  const round = ['start go', 'start folkmoot', 'end go', 'end folkmoot'];
   expect(steps).toEqual([...round, ...round]);
-  expect(rows[0]?.samples).toEqual({ go: [1, 1], ours: [1, 1] });
+  expect(rows[0]?.samples).toEqual({ go: [1, 1], folkmoot: [1, 1] });
 });
 
 it('runs the kinds in turn, and reports medians, ranges, ratios and failed runs', async () => {
   const order: Kind[] = [];
   const scenario = scenarioLike(order);
   const result = await runScenario(scenario, { peer, repeats: 2, isQuick: false, say: () => {} });
-  expect(order).toEqual(['go', 'ours', 'mixed', 'go', 'ours', 'mixed']);
+  expect(order).toEqual(['go', 'folkmoot', 'mixed', 'go', 'folkmoot', 'mixed']);
   expect(result.failures).toEqual(['start, N = 3, lan, mixed: no cluster']);
   const [, , line] = tableOf(scenario, result).split('\n');
   expect(line).toBe(
@@ -83,14 +83,14 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
   if (first === undefined || second === undefined) throw new Error('there are no scenarios');
   using folder = temporaryFolder();
   const rows = [
-    { caseLabel: 'one', figure: 'RPC ready', samples: { go: [8], ours: [15, 16, 19] } },
+    { caseLabel: 'one', figure: 'RPC ready', samples: { go: [8], folkmoot: [15, 16, 19] } },
   ];
   const result = { repeats: 3, rows, failures: [] };
   const path = await writeDocument(folder.path, { scenario: first, result, environment });
   const cases = ['N = 1', 'N = 10'].map((caseLabel, index) => ({
     caseLabel,
     figure: 'resident memory',
-    samples: { ours: [8 + index] },
+    samples: { folkmoot: [8 + index] },
   }));
   await writeDocument(folder.path, {
     scenario: second,
@@ -110,8 +110,8 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
 });
 
 it('parses its arguments, and explains invalid ones', () => {
-  const plan = parseBenchArguments(['detection', '--repeats', '3', '--kinds', 'go,ours']);
-  expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'ours'], isForPage: false });
+  const plan = parseBenchArguments(['detection', '--repeats', '3', '--kinds', 'go,folkmoot']);
+  expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'folkmoot'], isForPage: false });
   expect(plan?.scenarios.map(({ name }) => name)).toEqual(['detection']);
   expect(parseBenchArguments(['--help'])).toBeUndefined();
   expect(() => parseBenchArguments(['--page', '--quick'])).toThrow('--page takes no other option');

@@ -1,4 +1,4 @@
-/** Each of Go's tests is named above one of ours, or docs/internals/TESTING.md says why there is none. */
+/** Each of Go's tests is named above a test of Folkmoot, or docs/internals/TESTING.md says why there is none. */
 
 import { describe, expect, it } from 'vitest';
 import { differently, goTests, notApplicable } from '../../../scripts/tables/conformance.ts';

@@ -1,4 +1,4 @@
-/** Ours against what Go computed and wrote, to the last bit. */
+/** Folkmoot's results against what Go computed and wrote, to the last bit. */
 
 import { describe, expect, it } from 'vitest';
 import { CoordinateClient } from '../../../src/coordinates/coordinate-client.ts';
@@ -36,7 +36,7 @@ const records = loadVectors<AckPayload | Update>('coordinates');
 const payloads = records.filter((record) => record.kind === 'ack-payload');
 const updates = records.filter((record) => record.kind === 'vivaldi-update');
 
-const ours = ({ Vec, Error, Adjustment, Height }: GoCoordinate): Coordinate => ({
+const coordinateOf = ({ Vec, Error, Adjustment, Height }: GoCoordinate): Coordinate => ({
   vec: Vec,
   error: Error,
   adjustment: Adjustment,
@@ -47,8 +47,8 @@ describe('an ack payload of Go', () => {
   it.each(payloads)(
     'reads as the coordinate that was written, and is written alike: $name',
     (record) => {
-      expect(codec.decodeCoordinate(fromHex(record.hex))).toStrictEqual(ours(record.value));
-      expect(toHex(codec.encodeCoordinate(ours(record.value)))).toBe(record.hex);
+      expect(codec.decodeCoordinate(fromHex(record.hex))).toStrictEqual(coordinateOf(record.value));
+      expect(toHex(codec.encodeCoordinate(coordinateOf(record.value)))).toBe(record.hex);
     },
   );
 });
@@ -62,12 +62,14 @@ describe('a run of 60 updates that Go made', () => {
     });
     const [first] = updates;
     expect(updates).toHaveLength(60);
-    expect(first && client.set(ours(first.before))).toBe('taken');
+    expect(first && client.set(coordinateOf(first.before))).toBe('taken');
     for (const { node, other, rttNs, before, after, distanceToOtherNs } of updates) {
-      expect(client.coordinate).toStrictEqual(ours(before));
-      expect(client.update(node, ours(other), rttNs / 1e9)).toBe('taken');
-      expect(client.coordinate).toStrictEqual(ours(after));
-      expect(Math.round(distance(client.coordinate, ours(other)) * 1e9)).toBe(distanceToOtherNs);
+      expect(client.coordinate).toStrictEqual(coordinateOf(before));
+      expect(client.update(node, coordinateOf(other), rttNs / 1e9)).toBe('taken');
+      expect(client.coordinate).toStrictEqual(coordinateOf(after));
+      expect(Math.round(distance(client.coordinate, coordinateOf(other)) * 1e9)).toBe(
+        distanceToOtherNs,
+      );
     }
   });
 });

@@ -1,4 +1,4 @@
-/** Go's structs, as the vectors record them, turned into our messages. */
+/** Go's structs, as the vectors record them, turned into Folkmoot's messages. */
 
 import type {
   Message,

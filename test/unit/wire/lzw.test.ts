@@ -33,8 +33,8 @@ describe('LZW', () => {
   it.each(records)('packs and unpacks "$name" as Go does', (record) => {
     const input = fromBase64(record.inputB64);
     const packed = fromBase64(record.lzwB64);
-    const ours = encodeLzw(input, plenty);
-    expect(toHex(ours ?? new Uint8Array(0))).toBe(toHex(packed));
+    const encoded = encodeLzw(input, plenty);
+    expect(toHex(encoded ?? new Uint8Array(0))).toBe(toHex(packed));
     expect(toHex(unpack(packed))).toBe(toHex(input));
   });
 

@@ -55,7 +55,7 @@ const readers = new Map<string, (reader: MsgpackReader) => unknown>([
   ['map[string]string', shape.goMap(shape.text).read],
 ]);
 
-/** A recorded value in the form in which our readers give it. */
+/** A recorded value in the form in which Folkmoot's readers give it. */
 function expected(goType: string, value: unknown): unknown {
   if (value === null) return null;
   if (Array.isArray(value)) return value.map((item) => expected(goType.slice(2), item));
@@ -73,7 +73,7 @@ function wanted(record: DecodeVector): unknown {
   if (record.name.startsWith('missing fields, reused target')) {
     return { Name: 'n', Num: 0, Buf: null, Ok: false };
   }
-  // JSON could not carry these bytes; our text keeps them.
+  // JSON could not carry these bytes; Folkmoot's text keeps them.
   return record.name === 'invalid utf8' ? '\udcff\udcfe' : expected(record.goType, record.value);
 }
 

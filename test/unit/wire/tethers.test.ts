@@ -1,4 +1,4 @@
-/** What nodes of ours say to each other about tethers, and what is left of it for a Go agent. */
+/** What Folkmoot nodes say to each other about tethers, and what is left of it for a Go agent. */
 
 import { describe, expect, it } from 'vitest';
 

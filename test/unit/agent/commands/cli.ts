@@ -1,4 +1,4 @@
-/** The command line against an RPC server of ours with a backend that is told what to answer. */
+/** The command line against a Folkmoot RPC server with a backend that is told what to answer. */
 
 import type { Terminal } from '../../../../src/agent/commands/command-context.ts';
 import { runProgram } from '../../../../src/agent/program.ts';

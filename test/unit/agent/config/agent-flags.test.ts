@@ -188,7 +188,7 @@ describe('the environment', () => {
   });
 
   it('does not warn of Folkmoot’s other variables, or of those that Kubernetes sets for a service', () => {
-    const ours = Object.keys(configKeys).map((name) => environmentName(name as 'bind'));
+    const variables = Object.keys(configKeys).map((name) => environmentName(name as 'bind'));
     const services = {
       FOLKMOOT_SERVICE_HOST: '10.0.0.1',
       FOLKMOOT_SERVICE_PORT_GOSSIP: '7946',
@@ -197,7 +197,10 @@ describe('the environment', () => {
       FOLKMOOT_RPC_PORT_7373_TCP_ADDR: '10.0.0.1',
     };
     expect(
-      unknownVariables({ ...services, ...Object.fromEntries(ours.map((name) => [name, 'x'])) }),
+      unknownVariables({
+        ...services,
+        ...Object.fromEntries(variables.map((name) => [name, 'x'])),
+      }),
     ).toEqual([]);
     expect(unknownVariables({ FOLKMOOT_PORT: '7946' })).toHaveLength(1);
   });

@@ -239,7 +239,7 @@ describe('what Serf reads and does not do', () => {
     expect((await resolve({ enableCompression: true })).node.compression).toBe(true);
   });
 
-  it('is left out: tethers are switched off by a key of our own', async () => {
+  it('is left out: tethers are switched off by a key that only Folkmoot has', async () => {
     expect((await resolve({})).node.limits?.tethers).toBe(true);
     expect((await resolve({ disableTethers: true })).node.limits?.tethers).toBe(false);
   });

@@ -156,7 +156,7 @@ function fed(stats: Partial<NodeStats>[] = [], isSent = true) {
     close: () => Promise.resolve(),
   };
   const feeding = feedMetrics(node, metrics);
-  const isOurs = (line: string): boolean => !line.includes(' runtime.');
+  const isFolkmoot = (line: string): boolean => !line.includes(' runtime.');
   return {
     member$,
     event$,
@@ -164,7 +164,7 @@ function fed(stats: Partial<NodeStats>[] = [], isSent = true) {
     feeding,
     close: () => close({ kind: 'shutdown', hasLeft: true }),
     /** What was told since the last call. */
-    told: () => told.splice(0).filter(isOurs),
+    told: () => told.splice(0).filter(isFolkmoot),
   };
 }
 

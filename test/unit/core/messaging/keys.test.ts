@@ -122,7 +122,7 @@ describe('a key query', () => {
       remove: () => undefined,
       list: () => [],
     };
-    // What ends a Go process is a failure here; nobody of ours could send the empty ones.
+    // What ends a Go process is a failure here; no Folkmoot node could send the empty ones.
     for (const payload of [Uint8Array.of(7), Uint8Array.of(7, 0xc1), Uint8Array.of(6, 0x80)]) {
       const node = new Harness({}, { keyring });
       node.hearSerf('b', heard({ name: '_serf_use-key', payload }));

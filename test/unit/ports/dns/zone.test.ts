@@ -236,9 +236,9 @@ describe('a name', () => {
     const answer = ask(name, type);
     expect(answer).toMatchObject({ rcode, answers: [] });
     // By which resolvers know for how long they may remember that.
-    const isOurs = rcode !== 'REFUSED' && !name.endsWith('arpa');
+    const isFolkmoot = rcode !== 'REFUSED' && !name.endsWith('arpa');
     expect(answer.authorities.map(({ type: each, ttl }) => [each, ttl])).toEqual(
-      isOurs ? [['SOA', 3]] : [],
+      isFolkmoot ? [['SOA', 3]] : [],
     );
   });
 });

@@ -14,7 +14,7 @@ interface EncodeVector {
 
 const records = loadVectors<EncodeVector>('msgpack-encode');
 /** The port is written in the old codec's way, which every client reads. */
-const ours = records.filter((record) => dialectsOf(record).includes('old'));
+const inOldDialect = records.filter((record) => dialectsOf(record).includes('old'));
 
 const writers: Readonly<Record<string, (writer: MsgpackWriter, name: string) => void>> = {
   uint64: (writer, name) => writer.uint64(integer(name)),
@@ -56,7 +56,7 @@ const writers: Readonly<Record<string, (writer: MsgpackWriter, name: string) => 
 };
 
 describe('the msgpack of the RPC port', () => {
-  it.each(ours.filter(({ goType }) => writers[goType] !== undefined))(
+  it.each(inOldDialect.filter(({ goType }) => writers[goType] !== undefined))(
     'has $goType $name as Go has it',
     ({ goType, name, rpcHex }) => {
       const writer = new MsgpackWriter('rpc');
@@ -67,7 +67,7 @@ describe('the msgpack of the RPC port', () => {
 
   it('has been seen in all types that occur there', () => {
     expect(records).toHaveLength(94);
-    const others = ours.filter(({ goType }) => writers[goType] === undefined);
+    const others = inOldDialect.filter(({ goType }) => writers[goType] === undefined);
     // A struct that leaves out what is empty: none of the port's does.
     expect([...new Set(others.map(({ goType }) => goType))]).toEqual([
       'struct{A string;B []byte;C uint16;D string}',

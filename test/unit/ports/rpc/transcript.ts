@@ -83,7 +83,7 @@ export function valuesOf(bytes: Uint8Array): readonly Uint8Array[] {
   return values;
 }
 
-/** A client's side: read by our shapes. */
+/** A client's side: read by Folkmoot's shapes. */
 export function readClient(bytes: Uint8Array): {
   readonly parts: readonly Part[];
   readonly asked: readonly Asked[];

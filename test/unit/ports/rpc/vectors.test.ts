@@ -1,4 +1,4 @@
-/** What Go's clients and agents said to each other on RPC ports, read and written by ours. */
+/** What Go's clients and agents said to each other on RPC ports, read and written by Folkmoot. */
 
 import { describe, expect, it } from 'vitest';
 

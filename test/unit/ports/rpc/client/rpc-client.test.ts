@@ -1,4 +1,4 @@
-/** Our client with agents that behave badly: late, in halves, not at all, or not for long. */
+/** Folkmoot's client with agents that behave badly: late, in halves, not at all, or not for long. */
 // @module-tag io
 
 import type { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** Our client in the place of Go's: the agents that were recorded answer it, byte for byte. */
+/** Folkmoot's client in the place of Go's: the agents that were recorded answer it, byte for byte. */
 // @module-tag io
 
 import type { Socket } from 'node:net';

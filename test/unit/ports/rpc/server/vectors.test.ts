@@ -1,4 +1,4 @@
-/** Our server in the place of the Go agents that were recorded: the same bytes come in. */
+/** Folkmoot's server in the place of the Go agents that were recorded: the same bytes come in. */
 
 import { describe, expect, it } from 'vitest';
 import { Subject, from } from 'rxjs';
@@ -61,7 +61,7 @@ describe('Folkmoot’s server in the place of a Go agent', () => {
   });
 });
 
-/** Plays a recorded client to our server, with a backend that has what the Go agent had. */
+/** Plays a recorded client to Folkmoot's server, with a backend that has what the Go agent had. */
 async function replay(
   chunks: readonly Chunk[],
   name = '',

@@ -1,4 +1,4 @@
-/** Agents of ours as processes, started and driven as an operator would: by flags, files, signals and RPC. */
+/** Folkmoot agents as processes, started and driven as an operator would: by flags, files, signals and RPC. */
 
 import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { waitFor } from './wait-for.ts';
 
 const ownScript = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 
-export interface OurAgentOptions {
+export interface FolkmootAgentOptions {
   readonly name?: string;
   /** Default: a free one. */
   readonly port?: number;
@@ -31,8 +31,10 @@ export interface OurAgentOptions {
 }
 
 /** Starts one, and resolves when it says that it runs (after its joins). */
-export async function startOurAgent(options: OurAgentOptions = {}): Promise<OurAgent> {
-  const agent = await launchOurAgent(options);
+export async function startFolkmootAgent(
+  options: FolkmootAgentOptions = {},
+): Promise<FolkmootAgent> {
+  const agent = await launchFolkmootAgent(options);
   try {
     await agent.says('Log data will now stream');
     return agent;
@@ -43,7 +45,7 @@ export async function startOurAgent(options: OurAgentOptions = {}): Promise<OurA
 }
 
 /** Starts one that may not come to run. */
-export async function launchOurAgent(options: OurAgentOptions): Promise<OurAgent> {
+export async function launchFolkmootAgent(options: FolkmootAgentOptions): Promise<FolkmootAgent> {
   const ip = '127.0.0.1';
   const place = {
     port: options.port ?? (await freePort(ip)),
@@ -52,7 +54,7 @@ export async function launchOurAgent(options: OurAgentOptions): Promise<OurAgent
   };
   // It may run as somebody else.
   await chmod(place.home, 0o755);
-  const agent = new OurAgent(options, place);
+  const agent = new FolkmootAgent(options, place);
   await agent.configure(options.config ?? {});
   agent.start();
   return agent;
@@ -64,17 +66,17 @@ interface Place {
   readonly home: string;
 }
 
-export class OurAgent implements Observer, AsyncDisposable {
+export class FolkmootAgent implements Observer, AsyncDisposable {
   readonly name: string;
   readonly address: string;
   readonly port: number;
   readonly rpcAddress: string;
   readonly tags: Readonly<Record<string, string>> = {};
-  readonly #options: OurAgentOptions;
+  readonly #options: FolkmootAgentOptions;
   readonly #home: string;
   #child: Child | undefined;
 
-  constructor(options: OurAgentOptions, { port, rpcPort, home }: Place) {
+  constructor(options: FolkmootAgentOptions, { port, rpcPort, home }: Place) {
     this.#options = options;
     this.#home = home;
     this.name = options.name ?? `ours-${port}`;
