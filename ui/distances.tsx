@@ -24,12 +24,14 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
   const { value = none, error } = useAnswer<readonly ShownPlace[]>('places', {}, againMs);
   const { placed, rings } = useMemo(() => layOut(value, from), [value, from]);
   const there = placed.filter(({ name }) => isThere(cluster, name));
-  const found = search(there, wordsOf(route), ({ name }) => name);
+  const found = search(there, wordsOf(route), ({ name, rttMs }) =>
+    [cluster.nodes.get(name)?.status, name, rttText(rttMs)].join(' '),
+  );
   return (
     <>
       <div class="bar">
         <h1 tabIndex={-1}>Round trips from {from}</h1>
-        <Search route={route} label="Search by name" />
+        <Search route={route} label="Search by name, status or round trip" />
       </div>
       {error !== undefined && <p class="banner warn">{error}</p>}
       <p class="sum">Estimated by network coordinates, which take some minutes to settle.</p>

@@ -6,15 +6,15 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { ShownStep } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { ask } from './connection.ts';
-import { Mark, search, Search, When, wordsOf } from './parts.tsx';
+import { Mark, search, Search, When, whenText, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 
 export function Happened({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const showOlder = useOlder(cluster);
-  const found = search(cluster.steps, words, ({ name, status, text }) =>
-    [name, status, text].join(' '),
+  const found = search(cluster.steps, words, ({ at, status, name, text }) =>
+    [whenText(at, cluster.now()), status, name, text].join(' '),
   );
   return (
     <>

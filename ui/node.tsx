@@ -2,14 +2,13 @@
 
 import type { JSX } from 'preact';
 
-import { troubleOf } from '../src/model/service-summary.ts';
+import { instanceStatusOf, troubleOf } from '../src/model/service-summary.ts';
 import type { ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { Outputs } from './outputs.tsx';
-import { Mark, Rows, Tags, When } from './parts.tsx';
+import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
-import { statusOf } from './service.tsx';
 import type { ViewProps } from './services.tsx';
 import { placeOf } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
@@ -30,7 +29,7 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
       </div>
       <Why name={name} cluster={cluster} />
       <NodeChecks name={name} cluster={cluster} />
-      {node !== undefined && <NodeServices name={name} cluster={cluster} />}
+      {node !== undefined && <NodeServices name={name} route={route} cluster={cluster} />}
     </>
   );
 }
@@ -52,19 +51,26 @@ function NodeChecks({ name, cluster }: OfNodeProps): JSX.Element | null {
   );
 }
 
-function NodeServices({ name, cluster }: OfNodeProps): JSX.Element {
+function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.Element {
+  const all = cluster.instancesOn(name);
+  const found = search(all, wordsOf(route), (one) =>
+    [instanceStatusOf(one), one.service, one.address, troubleOf(one)].join(' '),
+  );
   return (
     <>
-      <h2>Services</h2>
+      <div class="bar">
+        <h2>Services</h2>
+        {all.length > 0 && <Search route={route} label="Search by name, address or status" />}
+      </div>
       <Rows
-        items={cluster.instancesOn(name)}
+        items={found}
         columns={['Status', 'Service', 'Address', 'Trouble']}
         caption={`Services of ${name}`}
-        none="It offers no service."
+        none={all.length === 0 ? 'It offers no service.' : 'No service matches the search.'}
         row={(instance) => (
           <tr key={`${instance.service} ${placeOf(instance)}`}>
             <td class="status">
-              <Mark is={statusOf(instance)} />
+              <Mark is={instanceStatusOf(instance)} />
             </td>
             <th scope="row">
               <a href={linkTo(['services', instance.service])}>{instance.service}</a>

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 
 import type { ShownStep, ShownThen } from '../src/ports/ui/protocol.ts';
-import { Mark, Rows, search, Search, When, wordsOf } from './parts.tsx';
+import { Mark, Rows, search, Search, When, whenText, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
@@ -15,10 +15,11 @@ interface ThenProps extends ViewProps {
 export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
   const words = wordsOf(route);
   const { value, error } = useAnswer<readonly ShownThen[]>('at', { time: String(at) }, 0);
-  const found = search(value ?? [], words, ({ name, address, status }) =>
-    [name, address, status].join(' '),
-  );
   const nowOf = (name: string): string => cluster.nodes.get(name)?.status ?? 'reaped';
+  const found = search(value ?? [], words, ({ status, name, address, since }) => {
+    const present = status === nowOf(name) ? 'same' : nowOf(name);
+    return [status, name, address, whenText(since, cluster.now()), present].join(' ');
+  });
   const changed = found.filter(({ name, status }) => status !== nowOf(name)).length;
   const known = new Set(value?.map(({ name }) => name));
   const later = [...cluster.nodes.keys()].filter((name) => !known.has(name)).length;

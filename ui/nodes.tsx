@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { NodesThen, TimeInput } from './nodes-then.tsx';
-import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
+import { Mark, Rows, search, Search, Tags, When, whenText, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { hasFailedLongAgo, worstNodeFirst } from './summaries.ts';
@@ -20,10 +20,15 @@ export function Nodes(props: ViewProps): JSX.Element {
 function NodesNow({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const all = cluster.nodeSummaries();
-  const found = search(all, words, ({ node: { name, address, status, tags } }) =>
-    [name, address, status, ...tags.map(tagText)].join(' '),
-  );
   const now = cluster.now();
+  const found = search(
+    all,
+    words,
+    ({ node: { status, name, address, since, tags }, services, trouble }) =>
+      [status, name, address, whenText(since, now), services, trouble, ...tags.map(tagText)].join(
+        ' ',
+      ),
+  );
   const age = ({ node }: NodeSummary): number => Number(hasFailedLongAgo(node, now));
   return (
     <>

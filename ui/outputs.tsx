@@ -1,6 +1,7 @@
 /** Shows the latest output of an instance's checks. The agent fetches it from the instance's node. */
 
 import type { JSX } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
 
 import type { CheckOutput } from '../src/model/service.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
@@ -10,8 +11,14 @@ import { useAnswer } from './use-answer.ts';
 /** The polling interval. Polling is needed because an output can change while the status stays the same. */
 const againMs = 5_000;
 
-export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX.Element {
-  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} />;
+export interface OutputsProps {
+  readonly instance: ShownInstance;
+  /** Gets the outputs whenever they have arrived. */
+  readonly onLoad?: ((outputs: readonly CheckOutput[]) => void) | undefined;
+}
+
+export function Outputs({ instance, onLoad }: OutputsProps): JSX.Element {
+  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} onLoad={onLoad} />;
   return (
     <ul class="outputs">
       {instance.checks.map(({ name, status }) => (
@@ -23,7 +30,7 @@ export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX
   );
 }
 
-function LiveOutputs({ instance }: { readonly instance: ShownInstance }): JSX.Element {
+function LiveOutputs({ instance, onLoad }: OutputsProps): JSX.Element {
   const { node, id, checks } = instance;
   const { value, error } = useAnswer<readonly CheckOutput[]>(
     'outputs',
@@ -31,6 +38,9 @@ function LiveOutputs({ instance }: { readonly instance: ShownInstance }): JSX.El
     againMs,
     checks,
   );
+  useLayoutEffect(() => {
+    if (value !== undefined) onLoad?.(value);
+  }, [value]);
   if (value === undefined) {
     // Until the outputs arrive, show the name and status of each check.
     const known = checks.map(({ name, status }) => (

@@ -9,7 +9,7 @@ import type {
   PartitionServer,
   PartitionStatus,
 } from '../src/model/partition-status.ts';
-import { Mark, Rows } from './parts.tsx';
+import { Mark, Rows, search } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { placeOf } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
@@ -18,6 +18,8 @@ interface PartitionsProps {
   readonly service: string;
   /** The agent sends a new object after each change of the service. */
   readonly counts: PartitionCounts;
+  /** The words in the search box. */
+  readonly words: readonly string[];
 }
 
 /** `counts` is not enough: a freeze leaves it as it is, and a hidden tab or a failed request misses a change. */
@@ -33,7 +35,7 @@ const roleTexts = {
   stored: 'on disk',
 };
 
-export function Partitions({ service, counts }: PartitionsProps): JSX.Element {
+export function Partitions({ service, counts, words }: PartitionsProps): JSX.Element {
   const { value: status, error } = useAnswer<PartitionStatus | null>(
     'partitions',
     { service },
@@ -44,14 +46,22 @@ export function Partitions({ service, counts }: PartitionsProps): JSX.Element {
     <section class="partitions">
       <h2>Partitions</h2>
       {error !== undefined && <p class="none">{error}</p>}
-      {status && <Details status={status} />}
+      {status && <Details status={status} words={words} />}
     </section>
   );
 }
 
-function Details({ status }: { readonly status: PartitionStatus }): JSX.Element {
+interface DetailsProps extends Pick<PartitionsProps, 'words'> {
+  readonly status: PartitionStatus;
+}
+
+function Details({ status, words }: DetailsProps): JSX.Element {
   const { service, count, copies, counts, servers, ignored } = status;
   const troubles = troublesOf(status);
+  const rows = [
+    ...(troubles.some(({ conditions }) => lackOf(conditions)) ? [null] : []),
+    ...byNode(servers),
+  ];
   return (
     <>
       <p class="sum">
@@ -64,13 +74,12 @@ function Details({ status }: { readonly status: PartitionStatus }): JSX.Element 
         </p>
       ))}
       <Rows
-        items={[
-          ...(troubles.some(({ conditions }) => lackOf(conditions)) ? [null] : []),
-          ...byNode(servers),
-        ]}
+        items={search(rows, words, (server) =>
+          server === null ? `Missing ${lackText(status)}` : serverText(server),
+        )}
         columns={['Server', 'Holds', 'Can stop', 'Partitions']}
         caption={`Partitions of ${service} by server`}
-        none="No server takes part."
+        none={rows.length === 0 ? 'No server takes part.' : 'No server matches the search.'}
         row={(server) =>
           server === null ? (
             <LackRow key="" status={status} />
@@ -91,10 +100,12 @@ function Details({ status }: { readonly status: PartitionStatus }): JSX.Element 
       </p>
       {troubles.length > 0 && (
         <Rows
-          items={troubles}
+          items={search(troubles, words, ({ conditions, partitions, reason }) =>
+            [...conditions, partitions.join(', '), reason].join(' '),
+          )}
           columns={['Status', 'Numbers', 'Reason']}
           caption={`Partitions of ${service} that are not well, the worst first`}
-          none=""
+          none="No partition in trouble matches the search."
           row={({ conditions, partitions, reason }) => (
             <tr key={partitions[0]}>
               <td class="status">
@@ -132,9 +143,22 @@ function lackOf(conditions: PartitionReport['conditions']): string | undefined {
   return conditions.find((one) => one === 'no-holder' || one === 'under-replicated');
 }
 
+function lackText({ counts }: PartitionStatus): string {
+  return countsText({ ...counts, stuck: 0, moving: 0 });
+}
+
+function serverText(server: PartitionServer): string {
+  const { node, state, holds } = server;
+  return [node, state === 'serving' ? '' : state, holds, canStopText(server)].join(' ');
+}
+
+function canStopText({ canStop, reason }: PartitionServer): string {
+  return canStop ? 'yes' : `no: ${reason}`;
+}
+
 /** A copy that is missing has no cell in any server's row. */
 function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element {
-  const text = countsText({ ...status.counts, stuck: 0, moving: 0 });
+  const text = lackText(status);
   const cellOf = ({ partition, conditions }: PartitionReport): JSX.Element | undefined => {
     const lack = lackOf(conditions);
     if (lack === undefined) return undefined;
@@ -174,7 +198,7 @@ interface ServerRowProps {
 }
 
 function ServerRow({ server, status }: ServerRowProps): JSX.Element {
-  const { node, state, holds, canStop, reason } = server;
+  const { node, state, holds } = server;
   const cellOf = (report: PartitionReport): JSX.Element | undefined => {
     const role = roles.find((one) => report[one].includes(node));
     return role && <Cell key={report.partition} role={role} at={report.partition} />;
@@ -186,7 +210,7 @@ function ServerRow({ server, status }: ServerRowProps): JSX.Element {
         {state !== 'serving' && <span class="also"> {state}</span>}
       </th>
       <td>{holds}</td>
-      <td>{canStop ? 'yes' : `no: ${reason}`}</td>
+      <td>{canStopText(server)}</td>
       <td class="strip">
         <svg
           viewBox={`0 0 ${status.count} 4`}

@@ -46,7 +46,7 @@ export function wordsOf({ query }: PageRoute): readonly string[] {
   return (query.get('q') ?? '').toLowerCase().split(/\s+/).filter(Boolean);
 }
 
-/** Returns the items whose text contains all the words. Calls `textOf` only if there are words. */
+/** Returns the items whose text contains all the words. `textOf` must return all that the item's row shows. */
 export function search<T>(
   items: readonly T[],
   words: readonly string[],
@@ -137,14 +137,18 @@ export function Tags({ tags }: { readonly tags: readonly string[] }): JSX.Elemen
 /** Shows a time in the user's time zone, with the date if it is not today. */
 export function When({ at, now }: { readonly at: number; readonly now: number }): JSX.Element {
   const date = new Date(at);
-  const isToday = date.toDateString() === new Date(now).toDateString();
-  const day = isToday ? '' : `${dayText(date)} `;
   return (
     <time dateTime={date.toISOString()} title={date.toISOString()}>
-      {day}
-      {timeOfDay(date)}
+      {whenText(at, now)}
     </time>
   );
+}
+
+/** The text that {@link When} shows. */
+export function whenText(at: number, now: number): string {
+  const date = new Date(at);
+  const isToday = date.toDateString() === new Date(now).toDateString();
+  return isToday ? timeOfDay(date) : `${dayText(date)} ${timeOfDay(date)}`;
 }
 
 /** Formats a day as `31 Jan`. Avoids `Intl`, which takes longer to load than the page takes to render. */

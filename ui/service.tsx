@@ -4,9 +4,11 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { nameKey } from '../src/model/service.ts';
-import { troubleOf } from '../src/model/service-summary.ts';
+import type { CheckOutput } from '../src/model/service.ts';
+import { instanceStatusOf, troubleOf, worstInstanceFirst } from '../src/model/service-summary.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Outputs } from './outputs.tsx';
+import type { OutputsProps } from './outputs.tsx';
 import { Partitions } from './partitions.tsx';
 import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
@@ -19,9 +21,9 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const all = cluster.instancesOf(service);
   const usable = all.filter(({ isUsable }) => isUsable).length;
   const counts = cluster.partitions.get(nameKey(service));
-  const found = search(all, words, (one) =>
-    [one.node, one.id, one.address, one.zone, statusOf(one), ...one.tags].join(' '),
-  );
+  // Only an open row fetches its outputs. They are kept here, so that the search finds them while the row is hidden.
+  const [outputs] = useState(() => new Map<string, readonly CheckOutput[]>());
+  const found = search(all, words, (one) => rowText(one, outputs.get(placeOf(one)) ?? []));
   return (
     <>
       <div class="bar">
@@ -36,33 +38,44 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
         )}
       </div>
       <Rows
-        items={found.toSorted(worstFirst)}
+        items={found.toSorted(worstInstanceFirst)}
         columns={['Status', 'Node', 'Address', 'Checks', 'Tags']}
         caption={`Instances of ${service}, the worst first`}
         none={all.length === 0 ? 'No instance is registered.' : 'No instance matches the search.'}
-        row={(instance) => <InstanceRows key={placeOf(instance)} instance={instance} />}
+        row={(instance) => (
+          <InstanceRows
+            key={placeOf(instance)}
+            instance={instance}
+            onLoad={(loaded) => outputs.set(placeOf(instance), loaded)}
+          />
+        )}
       />
-      {counts !== undefined && <Partitions service={service} counts={counts} />}
+      {counts !== undefined && <Partitions service={service} counts={counts} words={words} />}
     </>
   );
 }
 
-/** Summarises the state of an instance in one word. */
-export function statusOf({ nodeStatus, mode, status }: ShownInstance): string {
-  if (nodeStatus === 'failed') return 'failed';
-  return mode === 'serving' ? status : mode;
+function rowText(instance: ShownInstance, outputs: readonly CheckOutput[]): string {
+  const { node, id, address, taggedAddresses, checks } = instance;
+  const current = outputs.filter(({ name, status }) =>
+    checks.some((check) => check.name === name && check.status === status),
+  );
+  return [
+    instanceStatusOf(instance),
+    instance.maintenanceReason || instance.nodeMaintenanceReason,
+    node,
+    id,
+    address,
+    ...taggedAddresses.map(([name, tagged]) => `${name}: ${tagged}`),
+    checks.length === 0 ? 'none' : checksText(instance),
+    ...tagsOf(instance),
+    ...checks.map(({ name, status }) => `${status} ${name}`),
+    ...current.map(({ kind, output }) => `${kind} ${output}`),
+  ].join(' ');
 }
 
-const order = ['failed', 'critical', 'warning', 'maintenance', 'draining', 'passing'];
-
-function worstFirst(a: ShownInstance, b: ShownInstance): number {
-  const byAge = Number(a.isLongGone === true) - Number(b.isLongGone === true);
-  const byStatus = order.indexOf(statusOf(a)) - order.indexOf(statusOf(b));
-  return byAge || byStatus || (placeOf(a) < placeOf(b) ? -1 : 1);
-}
-
-function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.Element {
-  const { node, id, service, address, tags, zone, checks, meta, nodeStatus } = instance;
+function InstanceRows({ instance, onLoad }: OutputsProps): JSX.Element {
+  const { node, id, service, address, checks, nodeStatus } = instance;
   const { taggedAddresses, maintenanceReason, nodeMaintenanceReason } = instance;
   const reason = maintenanceReason || nodeMaintenanceReason;
   const isIll = troubleOf(instance) !== '' && checks.length > 0 && nodeStatus !== 'failed';
@@ -73,7 +86,7 @@ function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.E
     <>
       <tr class={isOpen ? 'open' : ''}>
         <td class="status">
-          <Mark is={statusOf(instance)} />
+          <Mark is={instanceStatusOf(instance)} />
           {reason && <div class="also">{reason}</div>}
         </td>
         <th scope="row">
@@ -98,13 +111,13 @@ function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.E
           )}
         </td>
         <td class="tags">
-          <Tags tags={[...tags, ...(zone === '' ? [] : [`zone ${zone}`]), ...meta.map(pairText)]} />
+          <Tags tags={tagsOf(instance)} />
         </td>
       </tr>
       {isOpen && (
         <tr class="detail">
           <td colSpan={5}>
-            <Outputs instance={instance} />
+            <Outputs instance={instance} onLoad={onLoad} />
           </td>
         </tr>
       )}
@@ -117,6 +130,10 @@ function checksText({ checks, nodeStatus }: ShownInstance): string {
   if (nodeStatus === 'failed') return `${checks.length} unknown`;
   const well = checks.filter(({ status }) => status === 'passing').length;
   return `${well} of ${checks.length} passing`;
+}
+
+function tagsOf({ tags, zone, meta }: ShownInstance): readonly string[] {
+  return [...tags, ...(zone === '' ? [] : [`zone ${zone}`]), ...meta.map(pairText)];
 }
 
 function pairText([key, value]: readonly [string, string]): string {

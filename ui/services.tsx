@@ -18,8 +18,8 @@ export interface ViewProps {
 export function Services({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const all = cluster.services();
-  const found = search(all, words, ({ service, tags, level }) =>
-    [service, level, ...tags].join(' '),
+  const found = search(all, words, ({ level, service, usable, total, trouble, tags }) =>
+    [level, service, `${usable} of ${total}`, trouble, ...tags].join(' '),
   );
   return (
     <>

@@ -1,4 +1,4 @@
-/** Summarises the health of a service in one line, for the web page and `folkmoot top`. */
+/** Summarises the health of a service in one line, for the web page and the command line. */
 
 import { withoutLongGone } from './long-gone.ts';
 import type { ServiceRecord } from './service.ts';
@@ -50,6 +50,28 @@ export function conditionOf(
 export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
   const byLevel = serviceLevels.indexOf(a.level) - serviceLevels.indexOf(b.level);
   return byLevel || (a.service < b.service ? -1 : 1);
+}
+
+interface Ranked extends Summarised {
+  readonly id: string;
+  readonly status: string;
+}
+
+/** Summarises the state of an instance in one word. */
+export function instanceStatusOf({ nodeStatus, mode, status }: Ranked): string {
+  if (nodeStatus === 'failed') return 'failed';
+  return mode === 'serving' ? status : mode;
+}
+
+const statusOrder = ['failed', 'critical', 'warning', 'maintenance', 'draining', 'passing'];
+
+/** A comparator that sorts instances by status, node and id. Those of members that failed long ago come last. */
+export function worstInstanceFirst(a: Ranked, b: Ranked): number {
+  const byAge = Number(a.isLongGone === true) - Number(b.isLongGone === true);
+  const byStatus =
+    statusOrder.indexOf(instanceStatusOf(a)) - statusOrder.indexOf(instanceStatusOf(b));
+  const isBefore = a.node === b.node ? a.id < b.id : a.node < b.node;
+  return byAge || byStatus || (isBefore ? -1 : 1);
 }
 
 /** Describes the problem of an instance. Returns an empty string if the instance is healthy. */

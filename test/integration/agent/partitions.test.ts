@@ -12,6 +12,7 @@ import { serveRpc } from 'folkmoot/rpc';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { chromium, expectSeen, openBrowser, paleTexts } from '../../support/browser.ts';
+import { expectEachRowFound } from '../../support/page-search.ts';
 import { Crew } from '../../support/crew.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -112,6 +113,7 @@ describe('when the disk has room again', () => {
       [0, 10],
     ]);
     expect(await paleTexts(page)).toEqual([]);
+    await expectEachRowFound(page);
     isFull = false;
     await expectSeen(page, '10 partitions, 2 copies each: all in place');
     expect(await cells()).toEqual([

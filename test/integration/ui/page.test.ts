@@ -24,6 +24,7 @@ import {
 } from '../../support/browser.ts';
 import { startOurNode } from '../../support/our-host.ts';
 import type { OurNode } from '../../support/our-host.ts';
+import { expectEachRowFound, searchFor } from '../../support/page-search.ts';
 
 const hostile = '<img src=x onerror="document.title=\'run\'">';
 const readToken = 'let me see';
@@ -234,6 +235,56 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'Round trips from n1', 'n2', ' ms', 'from here');
     await page.click('a[href="#/map?from=n2"]');
     await expectSeen(page, 'Round trips from n2', 'n1', ' ms');
+  });
+
+  it('finds each row of each view by all the text that the row shows', async () => {
+    await using full = await services.register('ill', {
+      id: 'second',
+      port: 81,
+      zone: 'north',
+      tags: ['v3'],
+      meta: { build: 'abc' },
+      taggedAddresses: { wan: { address: 'example.com', port: 443 } },
+    });
+    await full.maintenance(true, 'new disk');
+    for (const [view, ...texts] of [
+      ['services', 'new disk'],
+      ['services/ill', 'build=abc'],
+      ['nodes', 'As they were at', 'new disk'],
+      ['nodes/n2', 'alive since', 'new disk'],
+      [`nodes?at=${Date.now()}`, 'Nodes at', 'same'],
+      ['history', 'It joined at'],
+      ['map', 'from here'],
+    ]) {
+      await page.goto(`${base}/ui/#/${view}`);
+      await expectSeen(page, ...texts);
+      await expectEachRowFound(page);
+    }
+  });
+
+  it('finds an instance by the output of its check, also after a search has hidden it', async () => {
+    await page.goto(`${base}/ui/#/services/ill`);
+    await expectSeen(page, hostile);
+    await searchFor(page, 'nowhere');
+    await expectSeen(page, 'No instance matches the search.');
+    await searchFor(page, 'onerror');
+    await expectSeen(page, '0 of 1 passing', hostile);
+  });
+
+  it('shows addresses on a telephone, and wraps a long one', async () => {
+    const address = `${'a'.repeat(60)}.example.com`;
+    await using _ = await services.register('far', { address, port: 80 });
+    await page.setViewport({ width: 375, height: 700 });
+    for (const [view, text] of [
+      ['services/far', address],
+      ['nodes', formatAddress(other.address)],
+      ['nodes/n2', address],
+    ] as const) {
+      await page.goto(`${base}/ui/#/${view}`);
+      await expectSeen(page, text);
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(375);
+    }
+    await page.setViewport({ width: 1_280, height: 700 });
   });
 
   it('shows a suspicion when it begins, and its outcome', async () => {

@@ -1,0 +1,43 @@
+/** Uses the search box of the web page as a person does. */
+
+import type { Page } from 'puppeteer-core';
+import { expect } from 'vitest';
+
+import { expectSoon } from './browser.ts';
+
+/** The text of each row, without the symbols of statuses and the map's link, which are not data. */
+async function rowsOf(page: Page): Promise<readonly string[]> {
+  const rows = await page.$$eval('tbody tr:not(.detail), .steps li', (all) =>
+    all.map((row) => row.innerHTML),
+  );
+  return rows.map((row) =>
+    row
+      .replaceAll(/<svg.*?<\/svg>|<[^>]*>|[●▲○■]|from here/g, ' ')
+      .replaceAll(/\s+/g, ' ')
+      .trim(),
+  );
+}
+
+export async function searchFor(page: Page, text: string): Promise<void> {
+  await page.click('input[type=search]', { count: 3 });
+  await (text === '' ? page.keyboard.press('Backspace') : page.keyboard.sendCharacter(text));
+}
+
+/** Checks that a search for the whole text of a row finds that row, and that a search for other text hides it. */
+export async function expectEachRowFound(page: Page): Promise<void> {
+  // A hidden page does not poll, so no round trip changes between reading a row and searching for it.
+  await page.evaluate(
+    "void Object.defineProperty(document, 'hidden', { configurable: true, value: true })",
+  );
+  const rows = await rowsOf(page);
+  expect(rows).not.toEqual([]);
+  for (const row of rows) {
+    await searchFor(page, 'nowhere');
+    await expectSoon(async () => expect(await rowsOf(page)).toEqual([]));
+    await searchFor(page, row);
+    await expectSoon(async () => expect(await rowsOf(page)).toContain(row));
+  }
+  await searchFor(page, '');
+  await expectSoon(async () => expect(await rowsOf(page)).toHaveLength(rows.length));
+  await page.evaluate('delete document.hidden');
+}
