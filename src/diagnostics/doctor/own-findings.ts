@@ -139,7 +139,7 @@ export function membersFinding(
 export function freezeFindings(freeze: Freeze): readonly Finding[] {
   if (!freeze.isFrozen)
     return [{ check: 'registry', verdict: 'ok', text: 'services are as current as the members' }];
-  const text = `services of ${freeze.members.length} failed members are still resolved: ${freeze.text}`;
+  const text = `the registry is frozen: ${freeze.text}`;
   const remedy =
     'the freeze ends by itself when the cluster has recovered; check the TCP and UDP findings above';
   return [{ check: 'registry', verdict: 'warn', text, remedy }];

@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 
 import { advertiseFinding } from '../../../../src/diagnostics/doctor/advertise.ts';
 import { missingFindings } from '../../../../src/diagnostics/doctor/missing.ts';
-import { bufferFinding, wireFindings } from '../../../../src/diagnostics/doctor/own-findings.ts';
+import {
+  bufferFinding,
+  freezeFindings,
+  wireFindings,
+} from '../../../../src/diagnostics/doctor/own-findings.ts';
 import { peerFindings } from '../../../../src/diagnostics/doctor/peer-findings.ts';
 import type { PeerTest } from '../../../../src/diagnostics/doctor/peer-tests.ts';
 import { readReport } from '../../../../src/diagnostics/doctor/visit.ts';
@@ -179,4 +183,11 @@ describe('the doctor', () => {
   it('reads a valid report unchanged', () => {
     expect(readReport(Buffer.from(JSON.stringify(report)))).toEqual(report);
   });
+});
+
+it('reports a freeze after a pause by its cause, without a count of 0 failed members', () => {
+  const text = 'This process did not run for 3000 ms.';
+  expect(
+    freezeFindings({ isFrozen: true, reason: 'paused', text, since: 0, members: [] }),
+  ).toMatchObject([{ verdict: 'warn', text: `the registry is frozen: ${text}` }]);
 });
