@@ -11,6 +11,7 @@ import type { Subcommand } from './commands/subcommand.ts';
 import { loadSubcommand, loadSubcommands } from './commands/subcommands.ts';
 import { valueOf, withoutEffect } from './config/variables.ts';
 import { goFlags, isSwitch, opposite } from './go-flags.ts';
+import { helpGroupOf } from './help-groups.ts';
 import type { ProgramHost } from './program-host.ts';
 import { startSubcommand } from './start-flags.ts';
 
@@ -68,6 +69,7 @@ export class CommandLine {
       completionSubcommand(() => this.#root.commands),
     ];
     for (const subcommand of all) this.#root.addCommand(this.#command(subcommand));
+    for (const command of this.#root.commands) command.helpGroup(helpGroupOf(command.name()));
   }
 
   help(): number {
@@ -125,6 +127,8 @@ export class CommandLine {
         this.#host.err(
           `Ignored: ${printable(positionals.join(' '))}. ${subcommand.name} takes flags only.\n`,
         );
+        const hint = subcommand.ignoredHint?.(positionals[0] ?? '');
+        if (hint !== undefined) this.#host.err(`${printable(hint)}\n`);
       }
       this.#exitCode = await run(this.#context(flags, subcommand), { positionals, flags });
     });

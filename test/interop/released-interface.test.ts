@@ -48,7 +48,7 @@ for (const id of releases) {
     });
 
     it('every command is there, with all its flags', async () => {
-      const listed = (await help(old)).split('Commands:')[1] ?? '';
+      const listed = await help(old);
       const commands = [...listed.matchAll(/^ {2}([a-z-]+) /gm)].map(([, name = '']) => name);
       expect(commands.length).toBeGreaterThan(20);
       for (const command of commands) {

@@ -32,5 +32,5 @@ export interface CommandContext {
   readonly version: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Connects to the agent. The flags and the environment give its address. The caller must close the client. */
-  connect(options?: Pick<RpcClientOptions, 'reconnect'>): Promise<RpcClient>;
+  connect(options?: Pick<RpcClientOptions, 'reconnect' | 'responseTimeoutMs'>): Promise<RpcClient>;
 }

@@ -14,6 +14,7 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
   summary: 'List the services of the cluster.',
   usage: '[flags]',
   details: 'Each line shows a service name, the number of healthy/all instances, and their tags.',
+  ignoredHint: (service) => `For the instances of a service, run: folkmoot instances ${service}`,
   examples: [
     ['folkmoot services', 'all services'],
     [

@@ -21,6 +21,8 @@ export interface SubcommandSpec<Flags> {
   readonly failure?: string;
   /** Additional text that the subcommand's help prints below the summary. */
   readonly details?: string;
+  /** What to suggest to a user who gives an argument, although the subcommand takes none. */
+  readonly ignoredHint?: (argument: string) => string;
   /** Example command lines, each with a description of its effect. */
   readonly examples: readonly (readonly [line: string, effect: string])[];
   readonly options: readonly Option[];

@@ -1,4 +1,4 @@
-/** All subcommands except `agent`, `start` and `completion`, in the order in which the help lists them. */
+/** All subcommands except `agent`, `start` and `completion`, in their order within each group of the help. */
 
 import type { Subcommand } from './subcommand.ts';
 import { versionSubcommand } from './version.ts';
@@ -19,6 +19,7 @@ const loaders = new Map<string, () => Promise<Subcommand>>([
   ['rtt', async () => (await import('./rtt.ts')).rttSubcommand],
   ['reachability', async () => (await import('./reachability.ts')).reachabilitySubcommand],
   ['services', async () => (await import('./services.ts')).servicesSubcommand],
+  ['instances', async () => (await import('./instances.ts')).instancesSubcommand],
   ['resolve', async () => (await import('./resolve.ts')).resolveSubcommand],
   ['watch', async () => (await import('./watch.ts')).watchSubcommand],
   ['partitions', async () => (await import('./partitions.ts')).partitionsSubcommand],

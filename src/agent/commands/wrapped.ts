@@ -23,3 +23,10 @@ export function wrapped(text: string, width: number, linesMax: number): readonly
   }
   return [...lines, clipped(rest, width)];
 }
+
+/** Breaks a text into lines, at spaces where it can. Unlike {@link wrapped}, it drops nothing. */
+export function folded(text: string, width: number): readonly string[] {
+  const most = Math.max(1, Math.min(width, text.length));
+  const line = new RegExp(`.{1,${most}}(?: +|$)|.{${most}}`, 'gu');
+  return Array.from(text.matchAll(line), ([part]) => part.trimEnd());
+}

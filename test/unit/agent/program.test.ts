@@ -83,6 +83,18 @@ describe('the command line', () => {
     }
   });
 
+  it('groups the subcommands by task in its help, and leaves only two without a task', async () => {
+    const { out } = await run('--help');
+    const listedUnder = (heading: string) =>
+      out
+        .split('\n\n')
+        .find((group) => group.startsWith(heading))
+        ?.match(/(?<=^ {2})[a-z-]+/gm);
+    expect(listedUnder('Find and inspect services:')).toContain('instances');
+    expect(listedUnder('Diagnose problems:')).toContain('doctor');
+    expect(listedUnder('Other:')).toEqual(['version', 'completion']);
+  });
+
   it.each(['version', '--version', '-v', '-version', 'members -v'])(
     'tells its version when asked by `%s`',
     async (line) => {

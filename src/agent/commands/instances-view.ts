@@ -1,0 +1,157 @@
+/** Formats instances as a table, with the reasons below each troubled one. */
+
+import { styleText } from 'node:util';
+
+import { endpointOf } from '../../model/endpoint.ts';
+import { formatGoDuration } from '../../model/go-duration.ts';
+import { instanceStatusOf } from '../../model/service-summary.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { columns } from './columns.ts';
+import type { Terminal } from './command-context.ts';
+import type { FailingCheck } from './instances-checks.ts';
+import { printable } from './printable.ts';
+import { folded } from './wrapped.ts';
+
+/** One element of the JSON output. */
+export interface ExplainedInstance extends ServiceInstance {
+  readonly isUsable: boolean;
+  /** The problem in a few words, or `''` if there is none. */
+  readonly trouble: string;
+  readonly failingChecks: readonly FailingCheck[];
+  readonly failingNodeChecks: readonly FailingCheck[];
+}
+
+type Field = readonly [name: string, textOf: (instance: ServiceInstance) => string];
+
+const fields: readonly Field[] = [
+  ['status', instanceStatusOf],
+  ['node', ({ node }) => node],
+  ['address', endpointOf],
+  ['id', ({ id, service }) => (id === service ? '' : id)],
+  ['zone', ({ zone }) => zone],
+  [
+    'weight',
+    ({ status, weight, warningWeight = weight }) =>
+      String(status === 'warning' ? warningWeight : weight),
+  ],
+  ['tags', ({ tags }) => tags.join(',')],
+  [
+    'meta',
+    ({ meta }) =>
+      Object.entries(meta)
+        .map((pair) => pair.join('='))
+        .join(','),
+  ],
+];
+
+/** A whole error page in a check's output would push the other instances off the screen. */
+const outputLinesMax = 10;
+
+/** On a terminal, the columns that do not fit move below their row. A pipe gets one row for each instance. */
+export function instancesText(
+  instances: readonly ExplainedInstance[],
+  terminal: Terminal | undefined,
+  now: number,
+): string {
+  const width = terminal?.columns() ?? Infinity;
+  const inRow = fields.filter(([, textOf]) => instances.some((one) => textOf(one) !== ''));
+  const below: Field[] = [];
+  while (inRow.length > 1 && table(instances, inRow).some((row) => row.length > width)) {
+    below.unshift(...inRow.splice(-1));
+  }
+  const [header, ...rows] = table(instances, inRow, terminal?.colour);
+  const lines = instances.flatMap((instance, at) => [
+    rows[at],
+    ...indented(labelled(instance, below), 2, width),
+    ...reasonLines(instance, width, now),
+  ]);
+  const usable = instances.filter(({ isUsable }) => isUsable).length;
+  return [header, ...lines, '', `${usable} of ${instances.length} instances usable\n`].join('\n');
+}
+
+function table(
+  instances: readonly ServiceInstance[],
+  shown: readonly Field[],
+  colour = false,
+): readonly string[] {
+  const header = shown.map(([name]) => name.toUpperCase());
+  const rows = instances.map((one) => shown.map(([, textOf]) => printable(textOf(one)) || '-'));
+  return columns([header, ...rows], colour ? paint : undefined).split('\n');
+}
+
+const statusStyles: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
+  passing: 'green',
+  warning: 'yellow',
+  critical: 'red',
+  failed: 'red',
+};
+
+function paint(cell: string, column: number, row: number): string {
+  if (row > 0 && column > 0) return cell;
+  const style = row === 0 ? 'bold' : (statusStyles[cell] ?? 'gray');
+  return styleText(style, cell, { validateStream: false });
+}
+
+function labelled(instance: ServiceInstance, shown: readonly Field[]): string {
+  return shown
+    .filter(([, textOf]) => textOf(instance) !== '')
+    .map(([name, textOf]) => `${name}: ${textOf(instance)}`)
+    .join('  ');
+}
+
+function reasonLines(instance: ExplainedInstance, width: number, now: number): readonly string[] {
+  const ofCheck = (label: string) => (check: FailingCheck) => [
+    ...indented(`${label} '${check.name}' is ${check.status}${ageText(check, now)}`, 2, width),
+    ...outputLines(check, width),
+  ];
+  const lines = [
+    ...stateReasons(instance).flatMap((reason) => indented(reason, 2, width)),
+    ...instance.failingChecks.flatMap(ofCheck('check')),
+    ...instance.failingNodeChecks.flatMap(ofCheck('node check')),
+  ];
+  // The owner reports no failing check if it has just recovered, and gossip has not brought that yet.
+  return lines.length > 0 ? lines : indented(instance.trouble, 2, width);
+}
+
+function stateReasons(instance: ServiceInstance): readonly string[] {
+  const { node, nodeStatus, isStale, mode, maintenanceReason, nodeMaintenanceReason } = instance;
+  const reasons: string[] = [];
+  if (nodeStatus !== 'alive') {
+    const state = nodeStatus === 'failed' ? 'has failed' : `is ${nodeStatus}`;
+    reasons.push(`member ${node} ${state}; for the cause, run: folkmoot why ${node}`);
+  }
+  if (isStale) reasons.push('stale: kept while the registry is frozen or the node restarts');
+  if (mode === 'draining') reasons.push('draining: it gets no new requests');
+  if (nodeMaintenanceReason !== undefined) {
+    reasons.push(`node in maintenance: ${nodeMaintenanceReason || 'no reason given'}`);
+  }
+  if (
+    maintenanceReason !== undefined ||
+    (mode === 'maintenance' && nodeMaintenanceReason === undefined)
+  ) {
+    reasons.push(`in maintenance: ${maintenanceReason || 'no reason given'}`);
+  }
+  return reasons;
+}
+
+function ageText(check: FailingCheck, now: number): string {
+  if ('error' in check) return '';
+  if (check.ranAt === undefined) return ' (no result yet)';
+  // The owner's clock may be ahead of this one.
+  const seconds = Math.max(0, Math.round((now - check.ranAt) / 1_000));
+  return ` (checked ${formatGoDuration(seconds * 1_000)} ago)`;
+}
+
+function outputLines(check: FailingCheck, width: number): readonly string[] {
+  if ('error' in check) return indented(`no output: ${check.error}`, 4, width);
+  const lines = check.output
+    .split('\n')
+    .flatMap((line) => indented(line.trimEnd().replaceAll('\t', ' '), 4, width));
+  if (lines.length <= outputLinesMax) return lines;
+  const more = indented('… -format=json has the whole output', 4, width);
+  return [...lines.slice(0, outputLinesMax), ...more];
+}
+
+function indented(text: string, indent: number, width: number): readonly string[] {
+  return folded(printable(text), width - indent).map((line) => ' '.repeat(indent) + line);
+}

@@ -1,0 +1,100 @@
+/** `folkmoot instances`: lists the instances of a service, and says why each troubled one is so. */
+
+import { nearestText } from '../../model/known-options.ts';
+import { isOfNode } from '../../model/service-node-check.ts';
+import { troubleOf, worstInstanceFirst } from '../../model/service-summary.ts';
+import { nodeRecordService } from '../../model/service.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { ServiceInstance, ServiceSummary } from '../../registry/api.ts';
+import { isHealthy } from '../../registry/lookup/selection.ts';
+import type { CommandContext } from './command-context.ts';
+import { demandFormat, formatOption } from './flags.ts';
+import { fetchFailingChecks } from './instances-checks.ts';
+import { instancesText } from './instances-view.ts';
+import type { ExplainedInstance } from './instances-view.ts';
+import { json, ownFailure } from './own.ts';
+import { printable } from './printable.ts';
+import { fail, misuse } from './subcommand.ts';
+import type { SubcommandSpec } from './subcommand.ts';
+import { interrupted, withAgent } from './with-agent.ts';
+
+export const instancesSubcommand: SubcommandSpec<{ readonly format: string }> = {
+  name: 'instances',
+  summary: 'List the instances of a service, and show why any of them is out.',
+  usage: '[flags] <service>',
+  failure: 'the service has no instance, healthy or not',
+  details:
+    'Troubled instances come first, each with the output of its failing checks, its reason for maintenance, or its failed member.',
+  examples: [
+    ['folkmoot instances web', 'all instances of web'],
+    [
+      "folkmoot instances -format=json web | jq '.[] | select(.isUsable | not)'",
+      'the instances that are out, with the whole output of their checks',
+    ],
+  ],
+  options: [formatOption()],
+  isRemote: true,
+  run: async (context, { positionals, flags }) => {
+    const [service = '', ...more] = positionals;
+    if (service === '') return misuse(context, 'instances', 'A service must be named.');
+    if (more.length > 0) return misuse(context, 'instances', 'One service at a time.');
+    const format = demandFormat(flags.format);
+    return withAgent(context, { isOwn: true }, (client) =>
+      show(context, client, { service, format }).catch((error) => ownFailure(context, error)),
+    );
+  },
+};
+
+async function show(
+  context: CommandContext,
+  client: RpcClient,
+  { service, format }: { readonly service: string; readonly format: 'text' | 'json' },
+): Promise<number> {
+  const answer = await client.ask('folkmoot-instances', { services: [service, nodeRecordService] });
+  const { instances: records, outdated } = answer as InstancesAnswer; // The agent sends this type.
+  const instances = await explained(context, records);
+  if (context.signal.aborted) return interrupted;
+  if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
+  if (format === 'json') context.out(json(instances));
+  if (instances.length === 0) return fail(context, await unknownText(client, service));
+  if (format === 'text') context.out(instancesText(instances, context.terminal, Date.now()));
+  return 0;
+}
+
+/** `records` holds the service's instances, and the records in which nodes publish their own checks. */
+async function explained(
+  context: CommandContext,
+  records: readonly ServiceInstance[],
+): Promise<readonly ExplainedInstance[]> {
+  const instances = records
+    .filter(({ service }) => service !== nodeRecordService)
+    .map((one) => ({ ...one, checks: one.checks.filter((check) => !isOfNode(check)) }))
+    .toSorted(worstInstanceFirst);
+  const owners = new Set(instances.map(({ node }) => node));
+  const nodeRecords = records.filter(
+    ({ service, node }) => service === nodeRecordService && owners.has(node),
+  );
+  const failing = await fetchFailingChecks(context, [...instances, ...nodeRecords]);
+  const ofNodes = new Map(nodeRecords.map((record) => [record.node, failing.get(record)]));
+  const all = instances.map((instance) => ({
+    ...instance,
+    isUsable: isHealthy(instance),
+    trouble: troubleOf(instance),
+    failingChecks: failing.get(instance) ?? [],
+    failingNodeChecks: ofNodes.get(instance.node) ?? [],
+  }));
+  return all.toSorted((a, b) => Number(a.trouble === '') - Number(b.trouble === ''));
+}
+
+async function unknownText(client: RpcClient, name: string): Promise<string> {
+  // The cast is safe: the agent sends this type.
+  const services = (await client.ask('folkmoot-services', null)) as readonly ServiceSummary[];
+  const names = services.map(({ service }) => service);
+  const nearest = nearestText(name, names);
+  const remedy =
+    nearest === undefined
+      ? 'For a list of services, run: folkmoot services'
+      : `Did you mean '${nearest}'?`;
+  return printable(`No instance of '${name}' is known. ${remedy}`);
+}
