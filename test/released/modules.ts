@@ -4,6 +4,7 @@ import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 
 import { Visitor, parseSync } from 'rolldown/utils';
+import type { ESTree } from 'rolldown/utils';
 
 type Program = ReturnType<typeof parseSync>['program'];
 
@@ -17,10 +18,12 @@ export function filesAt(root: string, path: string): string[] {
   return readdirSync(join(root, path)).flatMap((name) => filesAt(root, join(path, name)));
 }
 
-/** A text that is equal for two modules if they differ only in comments and layout. */
+/** A text that is equal for two modules if they differ only in comments, layout and the titles of tests. */
 export function codeOf(root: string, file: string): string {
-  return JSON.stringify(programOf(root, file), (key, value) => {
-    if (key === 'start' || key === 'end') return undefined;
+  const program = programOf(root, file);
+  const titles = titlesOf(program);
+  return JSON.stringify(program, (key, value) => {
+    if (key === 'start' || key === 'end' || titles.has(value)) return undefined;
     return typeof value === 'bigint' ? `${value}` : value;
   });
 }
@@ -41,6 +44,25 @@ export function pathsNamedBy(root: string, file: string): string[] {
       .map((path) => (basename(path) === 'tsconfig.json' ? dirname(path) : path))
       .filter((path) => !isStart(path))
   );
+}
+
+function titlesOf(program: Program): Set<ESTree.Argument> {
+  const titles = new Set<ESTree.Argument>();
+  new Visitor({
+    CallExpression({ callee, arguments: [first, second] }) {
+      // A modifier such as `it.skipIf(true)` has only one argument, which is no title.
+      if (second === undefined || !declaresTests(callee)) return;
+      if (first?.type === 'Literal' || first?.type === 'TemplateLiteral') titles.add(first);
+    },
+  }).visit(program);
+  return titles;
+}
+
+/** True for `it`, `describe.concurrent`, `test.each(rows)` and the like. */
+function declaresTests(callee: ESTree.Expression): boolean {
+  if (callee.type === 'MemberExpression') return declaresTests(callee.object);
+  if (callee.type === 'CallExpression') return declaresTests(callee.callee);
+  return callee.type === 'Identifier' && ['describe', 'it', 'test'].includes(callee.name);
 }
 
 function stringsOf(program: Program): string[] {

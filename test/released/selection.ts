@@ -73,7 +73,7 @@ function usage(root: string, isOpened: (path: string) => boolean): (test: string
   };
 }
 
-/** The comments and the layout of a module do not count, nor does the number of the version in another file. */
+/** A module's comments, layout and test titles do not count, nor does the version number in another file. */
 function isChanged(file: string, root: string, present: string): boolean {
   if (!existsSync(join(present, file))) return true;
   const [before, now] = [read(root, file), read(present, file)];

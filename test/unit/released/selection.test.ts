@@ -28,6 +28,7 @@ describe('a released test', () => {
     import type { Shape } from '../support/shape.ts';
     open(new URL(\`../fixtures/\${name}.json\`, import.meta.url), '../../docs/', 'guides/READ.md');
     compile(join(root, 'examples/tsconfig.json'));
+    describe(\`a group\`, () => it.skipIf(false).each(['a row'])('a title', () => emit('an event', 1)));
     expect(sizeOf('api')).toBe(1n);`;
   const release = {
     [test]: code,
@@ -50,6 +51,9 @@ describe('a released test', () => {
     Object.entries<Files>({
       'an assertion has changed': { [test]: code.replace('1n', '2n') },
       'a line was added': { [test]: `${code}\nloosen();` },
+      'a row of its table has changed': { [test]: code.replace('a row', 'another') },
+      'it is skipped now': { [test]: code.replace('false', 'true') },
+      'a string that is no title has changed': { [test]: code.replace('an event', 'another') },
       'its file was removed': { [test]: undefined },
       'a helper has changed': { 'test/support/helper.ts': 'two();' },
       "a helper's program has changed": { 'test/support/program.mjs': 'two();' },
@@ -65,6 +69,8 @@ describe('a released test', () => {
     Object.entries<Files>({
       'the product': { 'src/index.ts': 'two();' },
       'a comment': { [test]: `// A comment.\n${code}` },
+      'its title': { [test]: code.replace('a title', 'another') },
+      "its group's title": { [test]: code.replace('a group', 'another') },
       'a type': { 'test/support/shape.ts': 'type Shape = 2;' },
       "the API's reference": { 'docs/api/README.md': 'two' },
       'another page': { 'docs/guides/UNREAD.md': 'two' },
