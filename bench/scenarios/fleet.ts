@@ -61,7 +61,7 @@ export const fleet = scenarioOf(badScenes, ['p99', 'p90', 'errors'], {
   name: 'fleet',
   title: 'Clients: an uneven fleet',
   published: { repeats: 3 },
-  about: `${method} One instance is 10 times slower, pauses for 300 ms every 2 s, is new and warms up from 20 times slower within 8 s, is slow at only 5 requests a second, or answers with an error at once.`,
+  about: `${method} In each column, one instance has a fault. In "429" and "503", it answers with that error at once. In "slow", it is 10 times slower. In "pausing", it pauses for 300 ms every 2 s. In "cold", it is new, starts 20 times slower, and warms up within 8 s. In "slow, 5/s", it is slow, and the contenders send only 5 requests a second.`,
 });
 
 export const fairness = scenarioOf(fairScenes, ['first instance', 'busiest instance', 'p99'], {
