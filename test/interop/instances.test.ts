@@ -15,10 +15,12 @@ const guide = 'guides/TROUBLESHOOTING.md';
 const terminal = { columns: () => 80, rows: () => 24, colour: false };
 const released = releaseOf('0.8.0');
 
-describe('with agents of this version', () => testAgentsOf(present));
-describe.skipIf(!released.isReady)('with agents of 0.8.0', { tags: 'long' }, () =>
-  testAgentsOf(released.root),
-);
+describe('with agents of this version', () => {
+  testAgentsOf(present);
+});
+describe.skipIf(!released.isReady)('with agents of 0.8.0', { tags: 'long' }, () => {
+  testAgentsOf(released.root);
+});
 
 function testAgentsOf(root: string): void {
   const start = (number: number, seed?: OurAgent, checks: readonly object[] = []) =>
