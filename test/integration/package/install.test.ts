@@ -1,15 +1,16 @@
-/** The README's install and its first program, as written, in a copy of the repository. */
+/** The manual's two ways to install, and the README's first program, as written, with a copy of the repository. */
 // @module-tag long
 // @module-tag cpu
 
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { expect, it, onTestFinished } from 'vitest';
 
 import { Child } from '../../support/child.ts';
+import { blockWith } from '../../support/page-lines.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -18,10 +19,23 @@ import { root } from './packaged-agent.ts';
 const run = promisify(execFile);
 const timeoutMs = 600_000;
 
-it(
-  "the README's commands install a package that runs its first program",
+const [pack, installArchive] = blockWith('operations/PACKAGING.md', 'npm pack').split('\n');
+
+/** Shell commands that begin in the clone, and install it into the project beside it. */
+const ways = {
+  'a git URL': [
+    'git init -q && git add -A',
+    'git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm test',
+    'clone=$PWD && cd ../hello',
+    firstBlock('sh').replace('/path/to/folkmoot', '"$clone"'),
+  ],
+  'an archive': [pack, 'mv folkmoot-*.tgz ../hello && cd ../hello', installArchive],
+};
+
+it.for(Object.entries(ways))(
+  "an install from %s gives a package that runs the README's first program",
   { timeout: timeoutMs },
-  async () => {
+  async ([, commands]) => {
     const folder = makeFolder();
     // A disk that discards each freed block at once needs minutes to delete 30,000 files.
     onTestFinished(() => removeFolder(folder), timeoutMs);
@@ -33,11 +47,14 @@ it(
       cpSync(join(root, path), join(clone, path));
     }
 
+    mkdirSync(project);
+    writeFileSync(join(project, 'package.json'), '{}');
+
     // The variables of the npm that runs the tests would point at this repository.
     const own = Object.entries(process.env).filter(
       ([name]) => !/^npm_(?:package|lifecycle|config_local)/.test(name),
     );
-    await run('sh', ['-ec', firstBlock('sh')], {
+    await run('sh', ['-ec', commands.join('\n')], {
       cwd: clone,
       env: {
         NODE_EXTRA_CA_CERTS: process.env['FOLKMOOT_TEST_CA_CERTS'],
