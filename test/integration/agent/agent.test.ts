@@ -42,7 +42,7 @@ describe.concurrent('an agent', () => {
     expect(await agent.exitCode()).toBe(0);
   });
 
-  it.runIf(hasProc)('is known to the system by its name, and with its arguments', async () => {
+  it.runIf(hasProc)('appears in the process list as folkmoot, with its arguments', async () => {
     await using agent = await startFolkmootAgent({ name: 'a' });
     const [name, line] = await Promise.all(
       ['comm', 'cmdline'].map((file) => readFile(`/proc/${agent.pid}/${file}`, 'utf8')),
@@ -53,18 +53,23 @@ describe.concurrent('an agent', () => {
     expect(line).toContain('\0-node=a\0');
   });
 
-  it.runIf(hasProc)('is found as serf where a link of that name starts it', async () => {
-    await using crew = new Crew();
-    const link = join(folder, 'serf');
-    await symlink(fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url)), link);
-    const args = [link, 'agent', '-node=a', '-bind=127.0.0.1:0', '-rpc-addr=127.0.0.1:0'];
-    const agent = crew.add(new Child({ command: process.execPath, args }));
-    await waitFor(() => agent.text().includes('Log data will now stream'), { describe: 'it runs' });
-    const { pid } = agent.process;
-    expect(await readFile(`/proc/${pid}/comm`, 'utf8')).toBe('serf\n');
-    // What `pidof` compares: the name, where the first argument has a blank.
-    expect(await readFile(`/proc/${pid}/cmdline`, 'utf8')).toMatch(/^serf agent -node=a /);
-  });
+  it.runIf(hasProc)(
+    'appears in the process list as serf if a link of that name starts it',
+    async () => {
+      await using crew = new Crew();
+      const link = join(folder, 'serf');
+      await symlink(fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url)), link);
+      const args = [link, 'agent', '-node=a', '-bind=127.0.0.1:0', '-rpc-addr=127.0.0.1:0'];
+      const agent = crew.add(new Child({ command: process.execPath, args }));
+      await waitFor(() => agent.text().includes('Log data will now stream'), {
+        describe: 'it runs',
+      });
+      const { pid } = agent.process;
+      expect(await readFile(`/proc/${pid}/comm`, 'utf8')).toBe('serf\n');
+      // What `pidof` compares: the name, where the first argument has a blank.
+      expect(await readFile(`/proc/${pid}/cmdline`, 'utf8')).toMatch(/^serf agent -node=a /);
+    },
+  );
 
   // Go: TestCommandRun_advertiseAddr
   it('shows the address that it advertises, and other members see that address', async () => {
@@ -111,7 +116,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     ['an interrupt, not to leave', 'SIGINT', { skip_leave_on_interrupt: true }, 1, 'failed'],
     ['a termination', 'SIGTERM', {}, 1, 'failed'],
     ['a termination, to leave', 'SIGTERM', { leave_on_terminate: true }, 0, 'left'],
-  ])('%s ends it as Serf would', async (_, signal, config, exitCode, status) => {
+  ])('%s ends the agent as it ends a Serf agent', async (_, signal, config, exitCode, status) => {
     await using crew = new Crew();
     const other = crew.add(await startFolkmootAgent());
     const agent = crew.add(
@@ -125,7 +130,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     });
   });
 
-  it('that comes again while it leaves ends it at once', async () => {
+  it('that is repeated during the leave ends the agent at once', async () => {
     await using crew = new Crew();
     // Who is alone has nobody to tell, and is gone before anybody can press a key twice.
     const other = crew.add(await startFolkmootAgent());
@@ -136,7 +141,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     expect(await agent.exitCode()).toBe(1);
   });
 
-  it('while it still joins ends it at once', async () => {
+  it('during the first join ends the agent at once', async () => {
     await using mute = await startMuteServer();
     await using agent = await launchFolkmootAgent({
       flags: [`-join=127.0.0.1:${mute.port}`, '-profile=wan'],
@@ -147,7 +152,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
   });
 
   it.each<NodeJS.Signals>(['SIGUSR1', 'SIGUSR2'])(
-    '%s asks for metrics, and opens no debugger',
+    '%s dumps the metrics, and opens no debugger',
     async (signal) => {
       await using agent = await startFolkmootAgent();
       agent.signal(signal);
@@ -195,7 +200,7 @@ describe.concurrent('a tags file', { tags: 'long' }, () => {
 
 describe.concurrent('a keyring file', () => {
   // Go: TestAgentKeyringFile
-  it('says which keys there are, the first of them in use', async () => {
+  it('turns encryption on, and the agent lists all its keys', async () => {
     const path = join(folder, 'keyring.json');
     const keys = [1, 2, 3].map((byte) => Buffer.alloc(32, byte).toString('base64'));
     await writeFile(path, JSON.stringify(keys));
@@ -208,7 +213,7 @@ describe.concurrent('a keyring file', () => {
 
 describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_join
-  it('at the start makes two members', async () => {
+  it('at the start forms a cluster of two members', async () => {
     await using crew = new Crew();
     const first = crew.add(await startFolkmootAgent({ name: 'a' }));
     const second = crew.add(
@@ -220,7 +225,7 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   });
 
   // Go: TestCommandRun_joinFail
-  it('that nobody answers ends it with exit code 1', async () => {
+  it('that nobody answers ends the agent with exit code 1', async () => {
     const nobody = await freePort('127.0.0.1');
     await using agent = await launchFolkmootAgent({ flags: [`-join=127.0.0.1:${nobody}`] });
     expect(await agent.exitCode()).toBe(1);
@@ -297,7 +302,7 @@ describe.concurrent('a reload', () => {
     expect(await agent.exitCode()).toBe(0);
   });
 
-  it('is in the log where programs read it, and so is the end', async () => {
+  it('and the shutdown are logged as JSON with -log-format=json', async () => {
     await using agent = await launchFolkmootAgent({ name: 'a', flags: ['-log-format=json'] });
     const logged = (text: string) => agent.says(new RegExp(`^\\{.*"msg":"[^"]*${text}`, 'm'));
     await logged('EventMemberJoin: a');

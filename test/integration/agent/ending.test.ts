@@ -110,7 +110,7 @@ describe.concurrent('an agent', () => {
     expect(await agent.exitCode()).toBe(0);
   });
 
-  it('that is stopped while it joins has that in its log, where programs read it', async () => {
+  it('that is stopped while it joins logs the signal as JSON, and exits with 1', async () => {
     await using mute = await startMuteServer();
     await using agent = await launchFolkmootAgent({
       flags: [`-join=127.0.0.1:${mute.port}`, slow, '-log-format=json'],

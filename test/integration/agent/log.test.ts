@@ -69,7 +69,7 @@ const listener = fileURLToPath(new URL('../../support/syslog-socket.pl', import.
 
 describe('syslog', () => {
   it.runIf(hasPriorityLogger)(
-    'gets lines at the socket that syslog listens at, with the facility that is wanted',
+    'gets lines at its socket, with the configured facility',
     async () => {
       await using at = await machine();
       const path = join(at.path, 'dev-log');
@@ -108,7 +108,7 @@ describe('syslog', () => {
   );
 
   it.runIf(hasPriorityLogger)(
-    'gets lines from the level on, with Serf’s priorities and tag, through the real logger',
+    'gets lines at or above the log level, with Serf’s priorities and tag, through the real logger',
     async () => {
       await using at = await machine();
       const packets: string[] = [];
@@ -162,7 +162,7 @@ describe('syslog', () => {
     expect(await at.lines()).toEqual(['<133>agent: test']);
   });
 
-  it('gets later lines too when what passes them on has ended, and the log says that it had', async () => {
+  it('still gets lines after the logger process has ended, and that end is logged', async () => {
     await using at = await machine();
     const shown: string[] = [];
     const log = await openAgentLog(

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 
-it('takes a service or the node out, lists both, and puts them back', async () => {
+it('folkmoot maint takes a service or the node out, lists both, and puts them back', async () => {
   await using agent = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
   const run = (line: string) =>
     new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();
@@ -28,7 +28,7 @@ it('takes a service or the node out, lists both, and puts them back', async () =
   expect(both.err).toContain('Give either -enable or -disable.');
 });
 
-it('says which services the maintenance of a node takes out, beside its usual output', async () => {
+it('folkmoot maint says which services the maintenance of a node takes out, beside its usual output', async () => {
   await using agent = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
   const run = (line: string) =>
     new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();

@@ -57,7 +57,7 @@ const address = (port: number, ip = '127.0.0.1') => ({ ip, port });
 
 describe('members of a cluster', () => {
   // Go: TestCommandRun_mDNS
-  it('find each other, those that come later too, and not themselves', async () => {
+  it('find each other and later members, but not themselves', async () => {
     const cluster = newCluster();
     await using a = await seeker({ cluster, nodeName: 'a', address: address(1001) });
     await using b = await seeker({ cluster, nodeName: 'b.c', address: address(1002, '::1') });
@@ -68,7 +68,7 @@ describe('members of a cluster', () => {
     expect(await c.finds(2)).toEqual(['127.0.0.1:1001', '[::1]:1002']);
   });
 
-  it('may be a program and an agent', async () => {
+  it('find each other if one is a program and one an agent', async () => {
     await using crew = new Crew();
     const cluster = newCluster();
     const seeds = [`provider=mdns cluster=${cluster} interface=${loopbackName}`];
@@ -85,7 +85,7 @@ describe('members of a cluster', () => {
     await waitFor(() => node.members.has('agent'), { describe: 'they meet' });
   });
 
-  it('are whole agents: two meet that know nothing but the name of their cluster', async () => {
+  it('meet as two agents that know only the name of their cluster', async () => {
     await using crew = new Crew();
     const cluster = newCluster();
     const flags = [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`];
@@ -107,7 +107,7 @@ describe('members of a cluster', () => {
     }
   });
 
-  it('do not find those of another', async () => {
+  it('do not find the members of another cluster', async () => {
     await using a = await seeker({ cluster: newCluster(), address: address(1001) });
     const cluster = newCluster();
     await using b = await seeker({ cluster, address: address(1002) });
@@ -149,7 +149,7 @@ describe('an answer', () => {
     ]);
   });
 
-  it('is given a few times a second, and to further questions in the next', async () => {
+  it('is withheld above the rate limit, and given again in a later second', async () => {
     const cluster = newCluster();
     await using a = await seeker(
       { cluster, address: address(1001) },
@@ -197,7 +197,7 @@ it.each([
   ['an empty label', { cluster: 'a..b' }, 'ERR_OPTION', /not a valid mDNS name/],
   ['no family at all', { ipv4: false }, 'ERR_OPTION', /leave out -discover/],
   ['an unknown interface', { interface: 'no-such0' }, 'ERR_OPTION', /There are: .*lo/],
-])('says what to do about %s', async (_what, options, code, message) => {
+])('mDNS says what to do about %s', async (_what, options, code, message) => {
   await expect(seeker({ cluster: 'x', ...options })).rejects.toThrow(
     expect.objectContaining({ code, message: expect.stringMatching(message) as string }),
   );

@@ -112,7 +112,7 @@ it('statsite gets the same lines as a stream, and again after its restart', asyn
   server.close();
 });
 
-it('servers that are not there, or do not read, hold nothing up', async () => {
+it('metrics servers that are down or do not read delay nothing', async () => {
   const sockets: Socket[] = [];
   const server = createServer((socket) => sockets.push(socket.pause()));
   server.listen(0, '127.0.0.1');

@@ -23,32 +23,35 @@ const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bas
 const emit = (agent: FolkmootAgent, name: string): Promise<void> =>
   agent.rpc((client) => client.emit(name, undefined, { coalesce: false }));
 
-it.skipIf(!isRoot)('a full disk under the log costs lines, and none that come later', async () => {
-  await using crew = new Crew();
-  const { folder } = crew.add(await makeSmallDisk(diskBytes));
-  const log = join(folder, 'agent.log');
-  const filler = join(folder, 'filler');
-  const prefix = shell(`exec "$@" >>'${log}'`);
-  const agent = crew.add(await launchFolkmootAgent({ name: 'logged', prefix }));
-  const isLogged = (what: string): Promise<unknown> =>
-    waitFor(async () => (await readFile(log, 'utf8')).includes(what), {
-      describe: `the log has ${what}`,
-    });
-  await isLogged('Log data will now stream');
+it.skipIf(!isRoot)(
+  'an agent loses log lines while the disk is full, and logs again when there is room',
+  async () => {
+    await using crew = new Crew();
+    const { folder } = crew.add(await makeSmallDisk(diskBytes));
+    const log = join(folder, 'agent.log');
+    const filler = join(folder, 'filler');
+    const prefix = shell(`exec "$@" >>'${log}'`);
+    const agent = crew.add(await launchFolkmootAgent({ name: 'logged', prefix }));
+    const isLogged = (what: string): Promise<unknown> =>
+      waitFor(async () => (await readFile(log, 'utf8')).includes(what), {
+        describe: `the log has ${what}`,
+      });
+    await isLogged('Log data will now stream');
 
-  await expect(writeFile(filler, new Uint8Array(2 * diskBytes))).rejects.toThrow('ENOSPC');
-  // More than fits into what is left of the log's last page.
-  for (let count = 0; count < 100; count += 1) await emit(agent, `lost-${count}`);
-  expect((await agent.view())['logged']).toMatchObject({ status: 'alive' });
-  expect(await readFile(log, 'utf8')).not.toContain('lost-99');
+    await expect(writeFile(filler, new Uint8Array(2 * diskBytes))).rejects.toThrow('ENOSPC');
+    // More than fits into what is left of the log's last page.
+    for (let count = 0; count < 100; count += 1) await emit(agent, `lost-${count}`);
+    expect((await agent.view())['logged']).toMatchObject({ status: 'alive' });
+    expect(await readFile(log, 'utf8')).not.toContain('lost-99');
 
-  await rm(filler);
-  await emit(agent, 'kept');
-  await isLogged('user-event: kept\n');
-  const lines = (await readFile(log, 'utf8')).split('\n');
-  const time = String.raw`\d{4}/\d\d/\d\d \d\d:\d\d:\d\d`;
-  expect(lines.find((line) => line.includes('kept'))).toMatch(new RegExp(`^ {4}${time} \\[`));
-});
+    await rm(filler);
+    await emit(agent, 'kept');
+    await isLogged('user-event: kept\n');
+    const lines = (await readFile(log, 'utf8')).split('\n');
+    const time = String.raw`\d{4}/\d\d/\d\d \d\d:\d\d:\d\d`;
+    expect(lines.find((line) => line.includes('kept'))).toMatch(new RegExp(`^ {4}${time} \\[`));
+  },
+);
 
 it.runIf(hasTerminals)(
   'an agent outlives its terminal, and still ends with exit code 0',

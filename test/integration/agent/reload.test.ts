@@ -107,7 +107,7 @@ describe.concurrent('a reload', () => {
     expect(await health(agent, 'web')).toEqual([]);
   });
 
-  it('of a file that is broken keeps all that was, services and checks too', async () => {
+  it('of a broken file keeps the old configuration, with its services and checks', async () => {
     const config = {
       zone: 'z1',
       tags: { role: 'web' },

@@ -110,7 +110,7 @@ describe.concurrent('an agent that restarts', () => {
     expect(new Set(counts)).toEqual(new Set([2]));
   });
 
-  it('restores as many services as it may have', async () => {
+  it('restores the maximum number of services', async () => {
     await using app = await start(withDataDir);
     await app.agent.kill();
     const services = Array.from({ length: 1_024 }, (_, index) => ({
@@ -191,7 +191,7 @@ describe.concurrent('an agent that restarts', () => {
     await expect(register(82)).rejects.toThrow('already');
   });
 
-  it('warns at the first registration of a client if it has no place for it', async () => {
+  it('warns at the first registration of a client if it has nowhere to store it', async () => {
     await using app = await start(() => ({ service: { name: 'declared' } }));
     await app.configure({ services: [{ name: 'reloaded' }] });
     await app.put('reload');

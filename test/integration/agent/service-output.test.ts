@@ -17,13 +17,13 @@ function outputOf(body: string): string {
   return spawnSync('sh', ['-c', '"$@" 2>&1', 'sh', ...args], { encoding: 'utf8' }).stdout;
 }
 
-it('keeps the order of lines across both streams and several batches', () => {
+it('an agent’s output on a pipe keeps the order of lines across both streams and several batches', () => {
   const body = `for (let n = 0; n < 5_000; n += 1) (n % 4_000 === 7 ? err : out)(n + '\\n');`;
   expect(outputOf(body)).toBe(Array.from({ length: 5_000 }, (_, n) => `${n}\n`).join(''));
 });
 
 it.each(['process.exit(1)', `throw new Error('crash')`])(
-  'writes the lines of the last tick before `%s`',
+  'an agent’s output on a pipe writes the lines of the last tick before `%s`',
   (end) => {
     expect(outputOf(`setImmediate(() => { out('one\\n'); out('two\\n'); ${end}; });`)).toMatch(
       /^one\ntwo\n/,

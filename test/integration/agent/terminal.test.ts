@@ -39,7 +39,7 @@ async function textOf(session: Session): Promise<string> {
 }
 
 describe.runIf(hasTerminals).concurrent('a terminal', () => {
-  it('gets a table with a header and colours, without them if so wished; a pipe gets lines alone', async () => {
+  it('gets a table with a header and optional colours, while a pipe gets plain lines', async () => {
     const line = `a  ${agent.address}  alive  role=web\n`;
     expect(await textOf(open('members', { isOnTerminal: false }))).toBe(line);
     const table = await textOf(open('members'));

@@ -26,7 +26,7 @@ const open = (line: string, isOnTerminal = true): Session =>
   new Session(line, { FOLKMOOT_RPC_ADDR: agent.rpcAddress }, isOnTerminal);
 
 it.runIf(hasTerminals)(
-  'follows the cluster within the window until q, and leaves the terminal as it was',
+  'folkmoot top follows the cluster within the window until q, and leaves the terminal as it was',
   async () => {
     const size = 'stty rows 12 columns 60';
     const session = open(`${size}; stty -g; ${folkmoot} top; echo "ended with $?"; stty -g`);
@@ -45,7 +45,7 @@ it.runIf(hasTerminals)(
   },
 );
 
-it.runIf(hasTerminals)('ends by Ctrl-C, and by a signal, as by q', async () => {
+it.runIf(hasTerminals)('folkmoot top exits with 0 at Ctrl-C and at SIGTERM', async () => {
   const byKey = open(`${folkmoot} top; echo "ended with $?"`);
   await byKey.shows('a sees');
   byKey.type('\u0003');
@@ -57,7 +57,7 @@ it.runIf(hasTerminals)('ends by Ctrl-C, and by a signal, as by q', async () => {
   expect(bySignal.text).toContain(leaveScreen);
 });
 
-it('shows it once in a pipe, as plain lines', async () => {
+it('folkmoot top prints the cluster once into a pipe, as plain lines', async () => {
   const piped = open(`${folkmoot} top`, false);
   expect(await piped.exitCode).toBe(0);
   expect(piped.text).toMatch(
@@ -66,11 +66,14 @@ it('shows it once in a pipe, as plain lines', async () => {
   expect(piped.text).not.toContain('\u001B');
 });
 
-it.runIf(hasTerminals)('says on the usual screen that the agent has ended', async () => {
-  const session = open(`${folkmoot} top; echo "ended with $?"`);
-  await session.shows('a sees');
-  await agent.kill();
-  await session.shows('ended with 1');
-  const [, after] = session.text.split(leaveScreen);
-  expect(after).toContain('the agent closed the connection');
-});
+it.runIf(hasTerminals)(
+  'folkmoot top returns to the normal screen to report that the agent has ended',
+  async () => {
+    const session = open(`${folkmoot} top; echo "ended with $?"`);
+    await session.shows('a sees');
+    await agent.kill();
+    await session.shows('ended with 1');
+    const [, after] = session.text.split(leaveScreen);
+    expect(after).toContain('the agent closed the connection');
+  },
+);

@@ -45,7 +45,7 @@ if (process.platform === 'linux') {
   ]);
 }
 
-it.each(mistakes)('both refuse %s', async (_, files, text) => {
+it.each(mistakes)('validate and agent refuse %s with the same message', async (_, files, text) => {
   await using folder = temporaryFolder();
   for (const [at, file] of files.entries())
     await writeFile(join(folder.path, `${at}.json`), JSON.stringify(file));

@@ -9,7 +9,7 @@ import { Child } from '../../support/child.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 describe('the example of the check machine', () => {
-  it('says what it found, and ends', async () => {
+  it('prints its verdicts, and exits', async () => {
     const tsc = `${root}node_modules/typescript/bin/tsc`;
     execFileSync(process.execPath, [tsc, '-p', 'examples/tsconfig.json'], { cwd: root });
     const args = [`${root}.cache/examples/check-machine.mjs`];

@@ -65,7 +65,7 @@ describe('a gRPC check of a server of grpc-js', () => {
     expect(outcome.output.endsWith(`: ${says}`)).toBe(true);
   });
 
-  it('goes over TLS if it is asked to, and looks at the certificate', async () => {
+  it('uses TLS if configured, and verifies the certificate', async () => {
     const { server: own } = certificates;
     const pair = { cert_chain: Buffer.from(own.cert), private_key: Buffer.from(own.key) };
     using server = await grpcServer(ServerCredentials.createSsl(null, [pair]));
@@ -97,7 +97,7 @@ function message(stream: ServerHttp2Stream, body: Uint8Array, grpc = '0'): void 
 const serving = Uint8Array.from([0, 0, 0, 0, 2, 0x08, 1]);
 
 describe('a gRPC check', () => {
-  it('sends a call as gRPC wants it', async () => {
+  it('sends a well-formed gRPC call', async () => {
     const seen: Record<string, unknown>[] = [];
     const server = answering((stream) => message(stream, serving));
     server.on('stream', (_, headers: Record<string, unknown>) => seen.push(headers));

@@ -39,7 +39,7 @@ describe('an HTTP check', () => {
     { status: 302, is: 'critical' },
     { status: 404, is: 'critical' },
     { status: 503, is: 'critical' },
-  ])('takes status $status for $is, unless told otherwise', async ({ status, is }) => {
+  ])('reports status $status as $is by default', async ({ status, is }) => {
     const handler: RequestListener = (_, response) => {
       // Nobody goes there: a redirect is an answer like any other.
       response.writeHead(status, status === 302 ? { location: '/elsewhere' } : {});
@@ -213,7 +213,7 @@ describe('an HTTP check', () => {
     expect(await runHttpProbe(probe(plain.port), signal)).toMatchObject({ status: 'critical' });
   });
 
-  it('is critical if what answers does not speak HTTP', async () => {
+  it('is critical if the server does not speak HTTP', async () => {
     const tcp = createTcpServer((socket) => socket.end('SSH-2.0-OpenSSH_9.6\r\n'));
     await using server = await listening(tcp);
     const outcome = await runHttpProbe(probe(server.port), signal);
@@ -239,7 +239,7 @@ describe('an HTTPS check', () => {
     }
   });
 
-  it('holds the server to the name that it is given', async () => {
+  it('verifies the certificate against the configured server name', async () => {
     await using server = await listening(
       createTlsServer(certificates.server, answering(200, 'ok')),
     );
@@ -252,7 +252,7 @@ describe('an HTTPS check', () => {
     expect(outcome.output).toContain('example.com');
   });
 
-  it('shows its own certificate to a server that wants one', async () => {
+  it('presents its client certificate to a server that demands one', async () => {
     const options = {
       ...certificates.server,
       ca: certificates.ca,

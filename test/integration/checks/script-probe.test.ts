@@ -23,7 +23,7 @@ describe('a script check', () => {
     { code: 1, is: 'warning' },
     { code: 2, is: 'critical' },
     { code: 127, is: 'critical' },
-  ])('takes exit code $code for $is, and keeps what was written', async ({ code, is }) => {
+  ])('reports exit code $code as $is, and keeps the output', async ({ code, is }) => {
     const outcome = await runScriptProbe(shell(`echo out; echo err >&2; exit ${code}`), never);
     expect(outcome.status).toBe(is);
     expect(outcome.output.split('\n').sort()).toEqual(['', 'err', 'out']);
@@ -52,7 +52,7 @@ describe('a script check', () => {
     expect(outcome).toEqual({ status: 'passing', output: '$HOME; exit 1 *\n' });
   });
 
-  it('has its directory, and its variables beside those of the process', async () => {
+  it('runs in its configured directory, with its own variables added to the inherited ones', async () => {
     await using at = temporaryFolder();
     const command = ['sh', '-c', 'pwd -P; echo "$OWN ${PATH:+path}"'];
     const probe = { kind: 'script', command, cwd: at.path, env: { OWN: 'own' } } as const;
@@ -80,7 +80,7 @@ describe('a script check', () => {
     expect(outcome).toEqual({ status: 'critical', output: 'killed by SIGKILL: dying\n' });
   });
 
-  it('ends by SIGTERM when it is aborted, with its children and theirs', async () => {
+  it('is ended by SIGTERM when it is aborted, together with all its descendants', async () => {
     await using at = temporaryFolder();
     const controller = new AbortController();
     const grandchild = join(at.path, 'pid');
@@ -93,7 +93,7 @@ describe('a script check', () => {
     await waitFor(() => hasExited(pid), { describe: 'the grandchild is gone', everyMs: 10 });
   });
 
-  it('ends by SIGKILL a second later if it ignores that', async () => {
+  it('is ended by SIGKILL after a second if it ignores SIGTERM', async () => {
     await using at = temporaryFolder();
     const controller = new AbortController();
     const file = join(at.path, 'pid');
@@ -125,7 +125,7 @@ describe('a script check', () => {
     await waitFor(() => hasExited(pid), { describe: 'what it left is gone', everyMs: 10 });
   });
 
-  it('is not held up by a process that left its group with the pipes in hand', async () => {
+  it('does not wait for a process that has left its group and keeps the pipes open', async () => {
     await using at = temporaryFolder();
     const file = join(at.path, 'pid');
     // macOS has no `setsid`.

@@ -48,7 +48,7 @@ async function logServer(crew: Crew, { node, registry }: Offerer): Promise<Fasti
 }
 
 describe('services of real nodes', () => {
-  it('are found by fetch, followed over the death of one and the end of another, without a failed request', async () => {
+  it('are found by fetch, and no request fails when one instance dies and another stops', async () => {
     await using crew = new Crew();
     const seer = await offerer(crew, 'seer');
     const [a, b] = [await offerer(crew, 'a', seer.node), await offerer(crew, 'b', seer.node)];

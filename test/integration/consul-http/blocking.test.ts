@@ -101,16 +101,19 @@ const changes: readonly (readonly [string, string, () => Promise<void>, boolean]
 ];
 
 describe('a blocking query', () => {
-  it.each(changes)('for %s, after %s', async (path, _, change, isWoken) => {
-    const before = await ask(path);
-    const wait = isWoken ? '5m' : '200ms';
-    const waiting = ask(`${path}${also(path)}index=${before.index}&wait=${wait}`);
-    await change();
-    const after = await waiting;
-    // An answer to nothing new has the same index.
-    expect(after.index > before.index).toBe(isWoken);
-    expect(after.index).toBeGreaterThanOrEqual(before.index);
-  });
+  it.each(changes)(
+    'for %s gets a higher index after %s only if that concerns its data',
+    async (path, _, change, isWoken) => {
+      const before = await ask(path);
+      const wait = isWoken ? '5m' : '200ms';
+      const waiting = ask(`${path}${also(path)}index=${before.index}&wait=${wait}`);
+      await change();
+      const after = await waiting;
+      // An answer to nothing new has the same index.
+      expect(after.index > before.index).toBe(isWoken);
+      expect(after.index).toBeGreaterThanOrEqual(before.index);
+    },
+  );
 
   it('is forgotten when its client disconnects', async () => {
     const gone = new AbortController();

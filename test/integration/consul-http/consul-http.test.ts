@@ -80,7 +80,7 @@ interface Entry {
 }
 
 describe('an agent that answers Consul’s HTTP', () => {
-  it('has the services of its cluster, and takes those that a client registers', async () => {
+  it('lists the services of its cluster, and accepts registrations', async () => {
     const consul = client();
     await waitFor(async () => 'web' in ((await consul.catalog.service.list()) as object));
     const check = { ttl: '60s', status: 'passing' };

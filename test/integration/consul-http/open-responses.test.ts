@@ -21,7 +21,7 @@ function send(port: number, text: string) {
   return socket;
 }
 
-it('counts a shared body once, and closes the oldest connections at the limit', async () => {
+it('the HTTP port counts a shared body once, and closes the oldest connections at the limit', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
@@ -43,7 +43,7 @@ it('counts a shared body once, and closes the oldest connections at the limit', 
   expect(closed()).toEqual([true, true, false]);
 });
 
-it('refuses too many pipelined requests or parameters, and deeply nested JSON', async () => {
+it('the HTTP port refuses too many pipelined requests or parameters, and deeply nested JSON', async () => {
   await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0' });
   const { port } = (await serveConsulHttp(node, { listen: '127.0.0.1:0' })).address;
   const answersTo = async (count: number): Promise<number> => {

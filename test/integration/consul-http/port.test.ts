@@ -119,7 +119,7 @@ describe('a port without TLS', () => {
   });
 });
 
-it('takes a token from the query under any host name, and does not log it', async () => {
+it('the HTTP port takes a token from the query under any host name, and does not log it', async () => {
   const port = await freePort('127.0.0.1');
   const config = { http_addr: `127.0.0.1:${port}`, http_write_token: 'made-up' };
   await using agent = await startFolkmootAgent({ config });
@@ -136,7 +136,7 @@ it('takes a token from the query under any host name, and does not log it', asyn
   expect(agent.text).not.toContain('made-up');
 });
 
-it('names the same leader in agent/self as in status/leader', async () => {
+it('the HTTP port names the same leader in agent/self as in status/leader', async () => {
   await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0' });
   const { port } = (await serveConsulHttp(node, { listen: '127.0.0.1:0' })).address;
   const get = async (path: string) => (await fetch(`http://127.0.0.1:${port}/v1/${path}`)).json();

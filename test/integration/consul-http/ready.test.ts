@@ -45,7 +45,7 @@ async function ask(path = passing) {
 const idsOf = ({ entries }: { readonly entries: readonly Entry[] }) =>
   entries.map(({ Service }) => Service.ID);
 
-it('follow each change at once', async () => {
+it('cached answers follow each change at once', async () => {
   expect(idsOf(await ask())).toEqual(['web-1', 'web-2']);
   expect(idsOf(await ask())).toEqual(['web-1', 'web-2']);
   await put('agent/check/fail/service:web-1');
@@ -54,7 +54,7 @@ it('follow each change at once', async () => {
   expect(idsOf(await ask())).toEqual(['web-1', 'web-2']);
 });
 
-it('show a new output soon, though no status has changed', async () => {
+it('cached answers soon show a check’s new output, although no status has changed', async () => {
   const outputs = async () =>
     (await ask()).entries.flatMap(({ Checks }) => Checks.map(({ Output }) => Output));
   await put('agent/check/pass/service:web-2?note=first');
@@ -63,7 +63,7 @@ it('show a new output soon, though no status has changed', async () => {
   await waitFor(async () => (await outputs()).includes('second'));
 });
 
-it('leave an instance its index when another one changes', async () => {
+it('cached answers keep the index of an instance when another instance changes', async () => {
   const indexes = ({ entries }: { readonly entries: readonly Entry[] }) =>
     new Map(entries.map(({ Service }) => [Service.ID, Service.ModifyIndex]));
   const before = await ask('health/service/web');
@@ -75,7 +75,7 @@ it('leave an instance its index when another one changes', async () => {
   await put('agent/check/pass/service:web-1');
 });
 
-it('are shared by all blocking queries that a change wakes, and never end a later query early', async () => {
+it('cached answers are shared by all blocking queries that a change wakes, and never end a later query early', async () => {
   const { index } = await ask();
   const waiting = ['5m', '4m', '3m'].map((wait) => ask(`${passing}&index=${index}&wait=${wait}`));
   await put('agent/check/fail/service:web-2');
@@ -92,7 +92,7 @@ it('are shared by all blocking queries that a change wakes, and never end a late
   await put('agent/check/pass/service:web-2');
 });
 
-it('are compressed for those who accept that', async () => {
+it('cached answers are compressed for clients that accept compression', async () => {
   const read = (headers: Readonly<Record<string, string>>) =>
     new Promise<{ readonly encoding: string | undefined; readonly body: Buffer }>((resolve) => {
       request(`${base}/${passing}`, { headers, agent: false }, (response) => {

@@ -58,7 +58,7 @@ async function register({ asked }: Started, services: readonly object[]): Promis
   }
 }
 
-describe('what Consul was asked', () => {
+describe('a recorded request gets the answer that Consul gave', () => {
   /** Questions that follow new checks, whose first results arrive a moment later. */
   const afterChecks = new Set([
     'http/030-agent-checks',
@@ -88,7 +88,7 @@ async function deregisterAll({ asked }: Started): Promise<void> {
   }
 }
 
-describe('what Consul’s web interface asked', () => {
+describe('a recorded request of Consul’s web interface gets the answer that Consul gave', () => {
   let first: Started;
 
   beforeAll(async () => {
@@ -114,7 +114,7 @@ describe('what Consul’s web interface asked', () => {
   });
 });
 
-describe('what checks found', () => {
+describe('a recorded request for check results gets the answer that Consul gave', () => {
   const url = (path: string) => ({ HTTP: `http://127.0.0.1:28050/${path}`, Interval: '1s' });
   const script = (...Args: string[]) => ({ Args, Interval: '1s', Timeout: '1s' });
   const nobody = '127.0.0.1:28059';
@@ -163,7 +163,7 @@ describe('what checks found', () => {
   });
 });
 
-describe('what a cluster of three was asked', () => {
+describe('a recorded request to a cluster of three gets the answer that Consul gave', () => {
   let first: Started;
   let second: Started;
   let third: Started;
@@ -201,7 +201,7 @@ describe('what a cluster of three was asked', () => {
   });
 });
 
-it('each difference is in a recorded answer, and in the manual', () => {
+it('each listed difference from Consul occurs in a recorded answer, and in the manual', () => {
   const names = new Set(
     ['http', 'ui', 'checks', 'members'].flatMap((group) =>
       exchangesOf(group).map(({ name }) => name),

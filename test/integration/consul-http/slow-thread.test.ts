@@ -6,7 +6,7 @@ import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it, vi } from 'vitest';
 
-it('shows the reported output of a TTL check while the thread does not answer', async () => {
+it('the HTTP port shows the reported output of a TTL check while the thread does not answer', async () => {
   await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0', logger: false });
   const registry = await createRegistry(node);
   const { address } = await serveConsulHttp(node, { listen: '127.0.0.1:0' });

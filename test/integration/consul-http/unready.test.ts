@@ -29,7 +29,7 @@ async function lonely() {
 }
 
 it.concurrent(
-  'answers questions about the cluster with 503 and SERVFAIL, but answers those about itself',
+  'a node that is not ready answers questions about the cluster with 503 and SERVFAIL, but answers those about itself',
   async () => {
     await using asked = await lonely();
     const paths = [
@@ -57,24 +57,27 @@ it.concurrent(
   },
 );
 
-it.concurrent('has the services with its first answer, and is ready until it leaves', async () => {
-  await using asked = await lonely();
-  const owner = await createNode({ name: 'owner', bind: anywhere });
-  await using _ = { [Symbol.asyncDispose]: () => owner.shutdown() };
-  await (await createRegistry(owner)).register('web', { port: 80 });
-  const byHttp = waitFor(async () => {
-    const response = await asked.ask('catalog/service/web');
-    return response.status !== 503 && response.json();
-  });
-  const byDns = waitFor(() =>
-    asked.resolver
-      .resolve4('web.service.folkmoot')
-      .catch(({ code }) => code !== 'ESERVFAIL' && code),
-  );
-  await asked.node.join([formatAddress(owner.address)]);
-  expect(await byHttp).toMatchObject([{ Node: 'owner' }]);
-  expect(await byDns).toEqual(['127.0.0.1']);
-  expect(await asked.probe()).toBe(200);
-  asked.node.leave().catch(() => undefined);
-  await waitFor(async () => (await asked.probe()) === 503);
-});
+it.concurrent(
+  'a node lists the services in its first answer, and stays ready until it leaves',
+  async () => {
+    await using asked = await lonely();
+    const owner = await createNode({ name: 'owner', bind: anywhere });
+    await using _ = { [Symbol.asyncDispose]: () => owner.shutdown() };
+    await (await createRegistry(owner)).register('web', { port: 80 });
+    const byHttp = waitFor(async () => {
+      const response = await asked.ask('catalog/service/web');
+      return response.status !== 503 && response.json();
+    });
+    const byDns = waitFor(() =>
+      asked.resolver
+        .resolve4('web.service.folkmoot')
+        .catch(({ code }) => code !== 'ESERVFAIL' && code),
+    );
+    await asked.node.join([formatAddress(owner.address)]);
+    expect(await byHttp).toMatchObject([{ Node: 'owner' }]);
+    expect(await byDns).toEqual(['127.0.0.1']);
+    expect(await asked.probe()).toBe(200);
+    asked.node.leave().catch(() => undefined);
+    await waitFor(async () => (await asked.probe()) === 503);
+  },
+);

@@ -27,7 +27,7 @@ function resolverAt(server: Awaited<ReturnType<typeof serveDns>>): Resolver {
   return resolver;
 }
 
-it('finds members, and the services of the registry that is open', async () => {
+it('the DNS port finds members, and the services of the registry that is open', async () => {
   const registry = await createRegistry(node);
   const resolver = resolverAt(await serveDns(node, { listen, domains: ['consul'] }));
   await registry.register({ service: 'web', address: '127.0.0.7', port: 80 });
@@ -35,7 +35,7 @@ it('finds members, and the services of the registry that is open', async () => {
   expect(await resolver.resolve4('n1.node.consul')).toEqual(['127.0.0.1']);
 });
 
-it('follows members that join and leave', async () => {
+it('the DNS port follows members that join and leave', async () => {
   const resolver = resolverAt(await serveDns(node, { listen }));
   const ask = () => resolver.resolve4('n2.node.folkmoot').catch(() => []);
   await using other = await createNode({ name: 'n2', bind: listen, logger: false });
@@ -46,7 +46,7 @@ it('follows members that join and leave', async () => {
   await waitFor(async () => (await ask()).length === 0);
 });
 
-it('opens the registry if nobody has, and ends with the node', async () => {
+it('the DNS port opens the registry if none is open, and closes with the node', async () => {
   const server = await serveDns(node, { listen });
   await expect(createRegistry(node)).rejects.toMatchObject({ code: 'ERR_STATE' });
   expect(await resolverAt(server).resolve4('n1.node.folkmoot')).toEqual(['127.0.0.1']);

@@ -122,29 +122,32 @@ function located(answers: readonly string[], additionals: readonly string[]): re
     .toSorted();
 }
 
-it.each(exchanges)('$name: $query', async (recorded) => {
-  const response = await ask(recorded);
-  const answers = response.answers ?? [];
-  const additionals = (response.additionals ?? []).filter(({ type }) => type !== 'OPT');
-  const found = {
-    rcode: (response as { readonly rcode?: string }).rcode,
-    isAuthoritative: response.flag_aa,
-    isCut: response.flag_tc,
-    answers:
-      recorded.count === undefined
-        ? located(answers.map(textOf), additionals.map(textOf))
-        : answers.length,
-    authorities: (response.authorities ?? []).map(({ name, type }) => `${name} ${type}`),
-  };
-  expect(found).toEqual({
-    rcode: recorded.rcode,
-    isAuthoritative: recorded.isAuthoritative ?? false,
-    isCut: false,
-    answers: recorded.count ?? located(recorded.answers ?? [], recorded.additionals ?? []),
-    authorities: recorded.authorities ?? [],
-    ...differences[recorded.name]?.answer,
-  });
-});
+it.each(exchanges)(
+  '$name: $query gets the answer that Consul gave, but for the listed differences',
+  async (recorded) => {
+    const response = await ask(recorded);
+    const answers = response.answers ?? [];
+    const additionals = (response.additionals ?? []).filter(({ type }) => type !== 'OPT');
+    const found = {
+      rcode: (response as { readonly rcode?: string }).rcode,
+      isAuthoritative: response.flag_aa,
+      isCut: response.flag_tc,
+      answers:
+        recorded.count === undefined
+          ? located(answers.map(textOf), additionals.map(textOf))
+          : answers.length,
+      authorities: (response.authorities ?? []).map(({ name, type }) => `${name} ${type}`),
+    };
+    expect(found).toEqual({
+      rcode: recorded.rcode,
+      isAuthoritative: recorded.isAuthoritative ?? false,
+      isCut: false,
+      answers: recorded.count ?? located(recorded.answers ?? [], recorded.additionals ?? []),
+      authorities: recorded.authorities ?? [],
+      ...differences[recorded.name]?.answer,
+    });
+  },
+);
 
 it('each listed difference belongs to a recorded query', () => {
   const names = new Set(exchanges.map(({ name }) => name));

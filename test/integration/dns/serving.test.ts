@@ -88,17 +88,20 @@ describe('by UDP', () => {
     ['of who takes less than everybody must', 100, 512],
     ['of who takes some', 1_232, 1_232],
     ['of who takes more than it should', 65_000, 2_000],
-  ])('a question %s gets what fits, and hears that there is more', async (_, takes, bytesMax) => {
-    await serve({ udpBytesMax: 2_000 });
-    const options = takes === undefined ? {} : { udpBytesMax: takes };
-    const few = await askByUdp(query('3.test', 'A', options));
-    expect([few.flag_tc, few.answers?.length]).toEqual([false, 3]);
-    const many = await askByUdp(query('300.test', 'A', options));
-    expect(many.flag_tc).toBe(true);
-    // 12 bytes of header, 14 of question, 11 of EDNS, then 16 for each address.
-    const room = bytesMax - 12 - 14 - (takes === undefined ? 0 : 11);
-    expect(many.answers).toHaveLength(Math.floor(room / 16));
-  });
+  ])(
+    'a question %s gets the records that fit, with the truncation flag',
+    async (_, takes, bytesMax) => {
+      await serve({ udpBytesMax: 2_000 });
+      const options = takes === undefined ? {} : { udpBytesMax: takes };
+      const few = await askByUdp(query('3.test', 'A', options));
+      expect([few.flag_tc, few.answers?.length]).toEqual([false, 3]);
+      const many = await askByUdp(query('300.test', 'A', options));
+      expect(many.flag_tc).toBe(true);
+      // 12 bytes of header, 14 of question, 11 of EDNS, then 16 for each address.
+      const room = bytesMax - 12 - 14 - (takes === undefined ? 0 : 11);
+      expect(many.answers).toHaveLength(Math.floor(room / 16));
+    },
+  );
 
   it('a malformed query is counted, and not answered', async () => {
     const { answers } = await askByUdp(Buffer.from('junk'), query('1.test', 'A'));
@@ -157,7 +160,7 @@ describe('by TCP', () => {
     await waitFor(() => client.counts.length === count, { describe: 'all answers' });
   });
 
-  it('single bytes keep no connection open, but questions do', async () => {
+  it('a connection is kept open by whole questions, but not by single bytes', async () => {
     await serve({ idleMs: 1_000 });
     const [asking, slow] = [new Client(), new Client()];
     slow.socket.write(Buffer.from([0x0f, 0xff]));
@@ -174,7 +177,7 @@ describe('by TCP', () => {
     await waitFor(() => asking.counts.length > answered, { describe: 'the other is served' });
   });
 
-  it('there are so many connections at one time; one more is refused, and counted', async () => {
+  it('a connection beyond the limit is refused and counted', async () => {
     await serve({ connectionsMax: 2 });
     const clients = [new Client(), new Client()];
     for (const { socket } of clients) socket.write(framed('1.test'));

@@ -157,7 +157,7 @@ async function record(play: Scene['play']): Promise<Recording> {
   return prolonged(recorder.recording, 40);
 }
 
-it('each alert has a scene', () => {
+it('each alert is tested by a scene', () => {
   const names = [...readFileSync(rules, 'utf8').matchAll(/alert: Folkmoot(\w+)/g)].map(
     ([, name]) => name,
   );
@@ -174,28 +174,31 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     healthy = prolonged(recorder.recording, 40);
   });
 
-  it.each(Object.entries(scenes))('name the trouble, and end with it: %s', async (_, scene) => {
-    const recording = await record(scene.play);
-    const series = [
-      ...seriesOf(recording, { job: 'plain' }, asked),
-      ...seriesOf(recording, operator, asked),
-      ...seriesOf(healthy, { job: 'healthy' }, asked),
-    ];
-    const samples = (names: readonly string[] = []) =>
-      names.flatMap((name) =>
-        ['plain', 'shop'].map((job) => ({
-          labels: `{alertname="Folkmoot${name}",job="${job}"}`,
-          value: 1,
-        })),
-      );
-    const firing = 'ALERTS{alertstate="firing"}';
-    const certain = `ALERTS{alertstate="firing",alertname!~"Folkmoot(${scene.mayFire?.join('|') ?? ''})"}`;
-    const differences = judge(series, (recording.length * scrapeMs) / 60_000, {
-      [`group by (alertname, job) (count_over_time(${certain}[2h]))`]: samples(scene.fires),
-      [`group by (alertname, job) (${firing})`]: samples(scene.stays),
-    });
-    expect(differences).toBe('');
-  });
+  it.each(Object.entries(scenes))(
+    'fire during the fault, and end with it: %s',
+    async (_, scene) => {
+      const recording = await record(scene.play);
+      const series = [
+        ...seriesOf(recording, { job: 'plain' }, asked),
+        ...seriesOf(recording, operator, asked),
+        ...seriesOf(healthy, { job: 'healthy' }, asked),
+      ];
+      const samples = (names: readonly string[] = []) =>
+        names.flatMap((name) =>
+          ['plain', 'shop'].map((job) => ({
+            labels: `{alertname="Folkmoot${name}",job="${job}"}`,
+            value: 1,
+          })),
+        );
+      const firing = 'ALERTS{alertstate="firing"}';
+      const certain = `ALERTS{alertstate="firing",alertname!~"Folkmoot(${scene.mayFire?.join('|') ?? ''})"}`;
+      const differences = judge(series, (recording.length * scrapeMs) / 60_000, {
+        [`group by (alertname, job) (count_over_time(${certain}[2h]))`]: samples(scene.fires),
+        [`group by (alertname, job) (${firing})`]: samples(scene.stays),
+      });
+      expect(differences).toBe('');
+    },
+  );
 
   it('stay for a service that lacks an instance, though the cluster has grown and scrapes were missed', () => {
     // A machine dies at minute 15, and nothing is scraped from minute 30 to 38.

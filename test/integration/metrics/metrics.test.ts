@@ -33,25 +33,28 @@ describe('the port for clients of Consul', () => {
   const ask = (path: string, headers: Readonly<Record<string, string>> = {}) =>
     fetch(base + path, { headers: { 'X-Consul-Token': 'secret', ...headers } });
 
-  it.each(['/metrics', '/v1/agent/metrics?format=prometheus'])('has them at %s', async (path) => {
-    const response = await ask(path);
-    expect(response.headers.get('Content-Type')).toBe('text/plain; version=0.0.4; charset=utf-8');
-    const text = await response.text();
-    const values = valuesIn(text);
-    expect(text).toContain(String.raw`folkmoot_node_info{node="say \"a\\b\""} 1`);
-    expect(values.get('folkmoot_members{status="alive"}')).toBe(1);
-    expect(values.get('folkmoot_members{status="failed"}')).toBe(0);
-    expect(values.get('folkmoot_service_instances{service="web",status="passing"}')).toBe(1);
-    expect(values.get('folkmoot_service_instances{service="web",status="maintenance"}')).toBe(1);
-  });
+  it.each(['/metrics', '/v1/agent/metrics?format=prometheus'])(
+    'serves the metrics at %s',
+    async (path) => {
+      const response = await ask(path);
+      expect(response.headers.get('Content-Type')).toBe('text/plain; version=0.0.4; charset=utf-8');
+      const text = await response.text();
+      const values = valuesIn(text);
+      expect(text).toContain(String.raw`folkmoot_node_info{node="say \"a\\b\""} 1`);
+      expect(values.get('folkmoot_members{status="alive"}')).toBe(1);
+      expect(values.get('folkmoot_members{status="failed"}')).toBe(0);
+      expect(values.get('folkmoot_service_instances{service="web",status="passing"}')).toBe(1);
+      expect(values.get('folkmoot_service_instances{service="web",status="maintenance"}')).toBe(1);
+    },
+  );
 
-  it('gives OpenMetrics to those who ask for it', async () => {
+  it('serves OpenMetrics to a client that asks for it', async () => {
     const response = await ask('/metrics', { Accept: 'application/openmetrics-text' });
     expect(response.headers.get('Content-Type')).toContain('application/openmetrics-text');
     expect(await response.text()).toMatch(/\n# EOF\n$/);
   });
 
-  it('gives them to readers only, and counts its answers and those who wait', async () => {
+  it('refuses metrics without a token, and counts its responses and blocking queries', async () => {
     const refused = 'folkmoot_http_requests_total{code="401"}';
     const before = (await read()).get(refused) ?? 0;
     const response = await fetch(`${base}/metrics`);
@@ -74,7 +77,7 @@ describe('the port for clients of Consul', () => {
   });
 });
 
-it('counts DNS queries by what they were answered', async () => {
+it('the metrics count DNS queries by their response code', async () => {
   await using server = await serveDns(node, { listen: '127.0.0.1:0' });
   const resolver = new Resolver();
   resolver.setServers([formatAddress(server.address)]);
@@ -87,7 +90,7 @@ it('counts DNS queries by what they were answered', async () => {
 
 describe('a registry of prom-client', () => {
   it.each([Registry.PROMETHEUS_CONTENT_TYPE, Registry.OPENMETRICS_CONTENT_TYPE] as const)(
-    'has them beside its own, merged or not, as %s',
+    'serves Folkmoot’s metrics beside its own, merged or not, as %s',
     async (contentType) => {
       const [own, folkmoot] = [new Registry(), new Registry()];
       for (const register of [own, folkmoot]) register.setContentType(contentType as never);
@@ -126,7 +129,7 @@ describe('a registry of prom-client', () => {
   });
 });
 
-it('never falls when the thread of the protocol is started again', async () => {
+it('no counter falls when the worker thread restarts', async () => {
   await using host = await startHost();
   const a = await host.createNode({ name: 'a', profile: 'local' });
   const b = await host.createNode({ name: 'b', profile: 'local' });

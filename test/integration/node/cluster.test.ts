@@ -12,7 +12,7 @@ import { waitFor } from '../../support/wait-for.ts';
 import { at, embed, heard, observers, quick, runtimes, viewOf } from './embedded.ts';
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
-  it('a node knows itself before anybody else', async () => {
+  it('a new node lists itself as its first member', async () => {
     await using node = await embed('a', { runtime, tags: { role: 'web' } });
     expect(viewOf(node)).toEqual({
       a: { address: at(node), status: 'alive', tags: { role: 'web' } },
@@ -49,7 +49,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   // Go: TestSerf_SetTags, TestMemberlist_delegateMeta_Update
-  it('new tags are everybody’s when setTags resolves, with the old ones in the event', async () => {
+  it('all nodes have the new tags when setTags resolves, and the event carries the old ones', async () => {
     await using a = await embed('a', { runtime, tags: { version: '1' } });
     await using b = await embed('b', { runtime });
     await b.join([at(a)]);
@@ -96,7 +96,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   // Go: TestSerf_forceLeaveFailed
-  it('a failed member is forced to have left, or forgotten', async () => {
+  it('a failed member can be forced to leave, or pruned', async () => {
     await using a = await embed('a', { runtime });
     await using b = await embed('b', { runtime });
     const c = await embed('c', { runtime });
@@ -141,7 +141,7 @@ describe('both runtimes', () => {
     await allSee(observers(a, b), aliveView(observers(a, b)));
   });
 
-  it('count what went over their sockets', async () => {
+  it('count the traffic on their sockets', async () => {
     await using a = await embed('a', { runtime: 'worker' });
     await using b = await embed('b', { runtime: 'inline' });
     await a.join([at(b)]);

@@ -62,7 +62,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect((await picky.stats()).drops).toMatchObject({ vetoed: expect.any(Number) as number });
   });
 
-  it('a failed member is kept for as long as the delegate says', async () => {
+  it('a failed member is reaped after the timeout that the delegate returns', async () => {
     await using crew = new Crew();
     const a = crew.add(
       await embed('a', {

@@ -17,7 +17,7 @@ const descriptors = 80;
 const connections = 200;
 
 describe('a node whose process may open few files', () => {
-  it('keeps some from strangers who connect without end, counts those it turns away, and lets members in', async () => {
+  it('reserves descriptors during a flood of connections, counts the refused ones, and lets members join', async () => {
     await using crew = new Crew();
     const { poor, rich } = await poorAndRich(crew);
     const strangers = Array.from({ length: connections }, () => stranger(poor.port));

@@ -52,7 +52,7 @@ class Joined {
   }
 }
 
-it('still type-checks, and shows the life of a member', () => {
+it('a program for the earlier machines still type-checks, and follows the states of a member', () => {
   const joined = new Joined();
   const seen: unknown[] = [];
   const look = (): void => {
@@ -72,7 +72,7 @@ it('still type-checks, and shows the life of a member', () => {
   expect(reachablePairs).toHaveLength(15);
 });
 
-it('still compiles tables, of the types that they had', () => {
+it('a program for the earlier machines still compiles tables of the same types', () => {
   const table: TableOf<typeof memberMachine> = compile(memberMachine);
   const context: MemberMachineContext = { statusTime: 3 };
   const step = table.step('alive', { type: 'leave-intent', time: 4 }, context);

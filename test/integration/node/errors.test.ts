@@ -43,7 +43,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(error.message).toContain(at(a));
   });
 
-  it('a port that only TCP has taken is taken too', async () => {
+  it('a port that is in use only for TCP fails with ERR_BIND, and works once it is free', async () => {
     const server = createServer();
     server.listen(await freePort('127.0.0.1'), '127.0.0.1');
     await once(server, 'listening');
@@ -73,7 +73,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(error.message).toContain('no-such-host.invalid');
   });
 
-  it('one address that answers is enough', async () => {
+  it('a join succeeds if one of its addresses answers', async () => {
     await using a = await embed('a', { runtime });
     await using b = await embed('b', { runtime });
     const nobody = `127.0.0.1:${await freePort('127.0.0.1')}`;
@@ -95,7 +95,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     server.close();
   });
 
-  it('a name that a live member has keeps the second one out', async () => {
+  it('a node cannot join under the name of a live member', async () => {
     await using a = await embed('a', { runtime });
     await using first = await embed('twin', { runtime });
     await using second = await embed('twin', { runtime });
@@ -107,7 +107,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(a.members.get('twin')?.port).toBe(first.address.port);
   });
 
-  it('a join that is given up ends with the reason of its signal, and the node lives', async () => {
+  it('an aborted join rejects with the reason of its signal, and the node keeps running', async () => {
     const server = createServer();
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -131,7 +131,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(error).toMatchObject({ code: 'ERR_STATE', details: { state: 'left' } });
   });
 
-  it('disposal ends a node that others see leave', async () => {
+  it('a node that is disposed of shuts down, and the others see it leave', async () => {
     await using a = await embed('a', { runtime });
     const told = await scope(a);
     await waitFor(() => told.includes('member-leave b'), { describe: 'a heard the leave' });

@@ -80,6 +80,9 @@ beforeAll(() => {
   answers = project.node(['--no-warnings', 'app.mjs']).split('\n');
 });
 
-it.each(guesses.map((guess, index) => [...guess, index] as const))('%s', (_, part, index) => {
-  expect(answers[index]).toContain(part);
-});
+it.each(guesses.map((guess, index) => [...guess, index] as const))(
+  'the guessed call %s works, or its error names the right form',
+  (_, part, index) => {
+    expect(answers[index]).toContain(part);
+  },
+);

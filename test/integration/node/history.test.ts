@@ -142,7 +142,7 @@ describe('a node itself', () => {
     expect(a.why('nobody').status).toBe('unknown');
   });
 
-  it('says how far back it can look, and what would reach further', async () => {
+  it('refuses a time before its journal begins, and names journalEntriesMax', async () => {
     await using nodes = new Nodes();
     const a = await nodes.start('a', { journalEntriesMax: 2 });
     const b = await nodes.start('b');
@@ -162,7 +162,7 @@ describe('a node itself', () => {
   });
 });
 
-it('works with the engine in its own thread as well', async () => {
+it('the history also works with the worker runtime', async () => {
   await using a = await embed('a');
   const b = await embed('b');
   await b.join([at(a)]);

@@ -19,7 +19,7 @@ const staged = (verify: object): NodeOptions => ({
 const stages = [staged({ incoming: false, outgoing: false }), staged({ incoming: false }), secrets];
 const names = ['a', 'b', 'c', 'd'];
 
-it('loses no event and no service under load, and nobody is suspected', async () => {
+it('turning encryption on in stages loses no event and no service under load, and nobody is suspected', async () => {
   const running = new Map<string, Awaited<ReturnType<typeof start>>>();
   const doubts: string[] = [];
   let drops = 0;
@@ -96,7 +96,7 @@ it('loses no event and no service under load, and nobody is suspected', async ()
   }
 });
 
-it('keeps the keys from those without one, as long as plain messages are accepted', async () => {
+it('a node neither lists nor installs keys while it accepts unencrypted messages', async () => {
   await using node = await embed('staged', {
     encryptKey: secrets.encryptKey,
     encryptVerify: { incoming: false, outgoing: false },
@@ -109,7 +109,7 @@ it('keeps the keys from those without one, as long as plain messages are accepte
   await expect(node.keys.install(new Uint8Array(16))).rejects.toThrow('is being turned on');
 });
 
-it('refuses stages in which no two members could talk', async () => {
+it('a node refuses stages in which no two members could talk', async () => {
   await expect(embed('a', { ...secrets, labelVerify: { outgoing: false } })).rejects.toThrow(
     'Set labelVerify.incoming to false too',
   );

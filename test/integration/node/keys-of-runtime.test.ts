@@ -53,7 +53,7 @@ describe('the keys of a node in a worker thread', () => {
     key: Uint8Array = new Uint8Array(0),
   ): Promise<CommandValue> => runtime.command({ kind: 'keys', operation, key, relayFactor: 0 });
 
-  it('are still those of the last change when the thread died and came back', async () => {
+  it('keep their last change when the thread dies and restarts', async () => {
     const { runtime, recorder } = await start();
     await change(runtime, 'install', second);
     await change(runtime, 'use', second);
@@ -108,7 +108,7 @@ describe('the keys of a node in a worker thread', () => {
 });
 
 describe('coordinates', () => {
-  it('come over from the thread, of all members or of those that are asked for', async () => {
+  it('are fetched from the worker thread, for all members or for the named ones', async () => {
     const host = await builtWorkerHost();
     const runtime = await host.startWorker(runtimeOptions({ name: 'a' }), new RuntimeRecorder());
     try {

@@ -29,7 +29,7 @@ async function cluster(crew: Crew, ...options: readonly NodeOptions[]) {
 }
 
 describe('a rotation of keys', () => {
-  it('under traffic loses no event and no member, and is what a restart begins with', async () => {
+  it('under traffic loses no event and no member, and a restarted node has the new key', async () => {
     using folder = temporaryFolder();
     await using crew = new Crew();
     const files = [0, 1].map((index) => join(folder.path, `n${index}.json`)) as [string, string];
@@ -96,7 +96,7 @@ describe('a list of keys', () => {
     });
   }); // TestSerf_ListKeys
 
-  it('that does not fit into an answer is no success', async () => {
+  it('that does not fit into an answer is reported as a failure', async () => {
     await using crew = new Crew();
     const keys = Array.from({ length: 40 }, (_, at_) => Buffer.alloc(32, at_ + 10));
     const [a] = await cluster(crew, { encryptKey: oldKey, keys }, { encryptKey: oldKey });

@@ -56,7 +56,7 @@ it.each([
     `process.on('SIGTERM', async function own() { if (process.listenerCount('SIGTERM') > 1) return; await finish(); ${raiseAgain}; })`,
     'SIGTERM',
   ],
-])('a host that %s keeps its stop', async (name, host, end) => {
+])('a host that %s finishes its own shutdown, and leaves the cluster', async (name, host, end) => {
   const ended = await terminate(name.replaceAll(' ', '-'), `${host}; leaveOnExit(node)`);
   expect(ended).toEqual({ said: 'finished\n', end, seen: 'member-leave' });
 });
@@ -66,7 +66,7 @@ it('a host without a handler dies of the signal, also after two calls', async ()
   expect(ended).toEqual({ said: '', end: 'SIGTERM', seen: 'member-leave' });
 });
 
-it('a crash is no leave', async () => {
+it('a process that crashes does not leave the cluster', async () => {
   using project = new HostProject({
     'app.mjs': `${startOf('crash')}; leaveOnExit(node); throw new Error('a bug');`,
   });
@@ -86,7 +86,7 @@ it('stopOnSignals says when it may cut another handler short, and only then', as
   expect(alone).toEqual({ said: '', end: 0, seen: 'member-leave' });
 });
 
-it('refuses a node without a thread of its own, and removes its listeners when asked', async () => {
+it('leaveOnExit refuses a node without a thread of its own, and removes its listeners when asked', async () => {
   await using inline = await createNode({ bind: '127.0.0.1:0', runtime: 'inline', logger: false });
   expect(() => leaveOnExit(inline)).toThrow('await node.stop()');
   const counts = () =>

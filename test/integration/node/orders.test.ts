@@ -8,7 +8,7 @@ import { Child } from '../../support/child.ts';
 
 const example = fileURLToPath(new URL('../../../examples/orders.mjs', import.meta.url));
 
-it('ends with the same plan on all servers, in which each seat was sold once', async () => {
+it('the orders example ends with the same plan on all servers, and sells each seat once', async () => {
   await using program = new Child({ command: process.execPath, args: [example] });
   await program.ended;
   expect({ code: program.process.exitCode, text: program.text() }).toMatchObject({ code: 0 });

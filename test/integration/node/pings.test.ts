@@ -24,7 +24,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     },
   );
 
-  it('a ping that nobody answers says why, and options that make no sense are refused', async () => {
+  it('an unanswered ping reports the reason, and invalid options are refused', async () => {
     await using a = await embed('a', { runtime });
     const b = await embed('b', { runtime, bind: `127.0.0.1:${await freePort('127.0.0.1')}` });
     await b.join([at(a)]);

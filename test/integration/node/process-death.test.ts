@@ -13,7 +13,7 @@ import { waitFor } from '../../support/wait-for.ts';
 const suspicionMsMin = 4_000;
 
 describe('a process that dies', () => {
-  it('has failed for all before anybody could have suspected it for long enough', async () => {
+  it('is reported as failed by all nodes before a suspicion could time out', async () => {
     await using crew = new Crew();
     // No suspicion ends within this test.
     const nodes = await startCluster(crew, 8, { profile: { ...profiles.lan, suspicionMult: 60 } });
@@ -24,7 +24,7 @@ describe('a process that dies', () => {
     expect(reasons.filter((why) => why.includes('its process is gone'))).not.toEqual([]);
   });
 
-  it('is left to suspicion where tethers are turned off', async () => {
+  it('is detected only by suspicion if tethers are turned off', async () => {
     await using crew = new Crew();
     const nodes = await startCluster(crew, 3, { limits: { tethers: false } });
     const [victim, ...others] = nodes as [OurNode, ...OurNode[]];

@@ -54,7 +54,7 @@ describe.each(runtimes)('a program with the %s runtime', (runtime) => {
   });
 
   it.skipIf(!existsSync('/dev/full'))(
-    'goes on when a full disk takes no warning of it',
+    'keeps running when a full disk refuses its warnings',
     async () => {
       const output = await run(
         `

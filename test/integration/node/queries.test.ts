@@ -37,7 +37,7 @@ async function namesOf(answers: AsyncIterable<{ readonly from: string }>): Promi
 }
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
-  it('reaches all members, collects their answers, and ends when all have answered', async () => {
+  it('a query reaches all members, collects their answers, and ends when all have answered', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['web', 'web', 'db'], runtime);
     for (const node of nodes) {
@@ -55,7 +55,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(end).toBe('answered');
   }); // TestSerf_Query
 
-  it('only those are asked that the filters let through', async () => {
+  it('a query reaches only the members that match its filters', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['web', 'web-2', 'db'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
@@ -67,7 +67,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(await ask({ nodes: ['n2'], relayFactor: 2 })).toEqual(['n2']);
   }); // TestSerf_Query_Filter
 
-  it('relays bring answers twice, which counts once', async () => {
+  it('an answer that also arrives through a relay counts once', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['a', 'b', 'c'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
@@ -81,7 +81,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect((await query.summary).acks).toHaveLength(3);
   }); // TestSerf_Query_Deduplicate
 
-  it('lists the members that did not answer before the timeout', async () => {
+  it('a query lists the members that did not answer before the timeout', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['a', 'b', 'c'], runtime);
     nodes[1].answer('who', () => undefined);
@@ -114,7 +114,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect({ values, refused }).toEqual({ values: ['smaller'], refused: ['ERR_RESPONSE_SIZE'] });
   });
 
-  it('leaving the loop ends it, and so does a signal', async () => {
+  it('a query ends when its loop is left, or its signal aborts', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['a', 'b'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
@@ -131,7 +131,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     await expect(aborted.summary).rejects.toThrow('enough');
   });
 
-  it('one that is too large is refused, and larger ones fit where that is allowed', async () => {
+  it('a query that is too large is refused, unless the limit is raised', async () => {
     await using node = await embed('a', { runtime });
     const payload = Buffer.alloc(1_100);
     await expect(node.query('x', payload).summary).rejects.toMatchObject({

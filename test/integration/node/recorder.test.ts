@@ -25,7 +25,7 @@ async function codeOf(promise: Promise<unknown>): Promise<unknown> {
 }
 
 describe.each(runtimes)('the recording of a node with the %s runtime', (runtime) => {
-  it('replays to what the node saw: a member came and failed', async () => {
+  it('replays the join and the failure that the node saw', async () => {
     await using a = await embed('a', { runtime, recorder: true });
     const b = await embed('b', { runtime });
     await b.join([at(a)]);
@@ -40,7 +40,7 @@ describe.each(runtimes)('the recording of a node with the %s runtime', (runtime)
     expect(result.members).toEqual(a.at(Date.now()));
   });
 
-  it('has the latest only within its bounds, and the members all the same', async () => {
+  it('keeps only the latest inputs, and still replays to all members', async () => {
     await using a = await embed('a', { runtime, recorder: { inputsMax: 5 } });
     await using b = await embed('b', { runtime });
     await b.join([at(a)]);
@@ -81,7 +81,7 @@ describe.each(runtimes)('the recording of a node with the %s runtime', (runtime)
   });
 });
 
-it('options of the recorder that make no sense are refused', async () => {
+it('invalid options of the recorder are refused', async () => {
   for (const recorder of [{ inputsMax: 0 }, { bytesMax: 10 }, { inputs: 5 }, 'on']) {
     expect(await codeOf(embed('a', { recorder: recorder as never }))).toBe('ERR_OPTION');
   }

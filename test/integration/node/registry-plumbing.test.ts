@@ -85,7 +85,7 @@ class Told {
 }
 
 describe.each(runtimes)('the catalogue of nodes with the %s runtime', (runtime) => {
-  it('reaches the others, own changes before the answer, and goes with its owner', async () => {
+  it('replicates each change to the other node, and drops the services of an owner that leaves', async () => {
     await using a = await embed('a', { runtime });
     const b = await embed('b', { runtime });
     const [atA, atB] = [new Told(a), new Told(b)];
@@ -125,7 +125,7 @@ describe.each(runtimes)('the catalogue of nodes with the %s runtime', (runtime) 
     expect(Object.fromEntries(a.local.tags)).toEqual({ role: 'db', rg: '1:10' });
   });
 
-  it('is recorded, and replays to the same', async () => {
+  it('is recorded, and replays to the same state', async () => {
     await using a = await embed('a', { runtime, recorder: true });
     await using b = await embed('b', { runtime });
     const [atA, atB] = [new Told(a), new Told(b)];
@@ -209,7 +209,7 @@ describe('the catalogue of a process', () => {
   });
 
   it.each(['exit', 'throw'] as const)(
-    'goes on in the same life, with no word of a change, when its thread is lost (%s)',
+    'keeps its epoch and deletes no service when its thread is lost (%s)',
     async (how) => {
       await using b = await embed('b', { runtime: 'worker' });
       const atB = new Told(b);

@@ -64,7 +64,7 @@ describe.skipIf(!hasNamespaces)('in a network of their own', { concurrent: true 
 });
 
 describe.concurrent('a command', () => {
-  it('gives seeds, and the metrics say what became of them', async () => {
+  it('gives seeds, and the metrics report the results of their joins', async () => {
     await using a = await embed('a');
     const dead = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const seeds = [

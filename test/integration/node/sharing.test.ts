@@ -242,7 +242,7 @@ describe.concurrent('processes that share a node', () => {
     await waitFor(() => asked.second > before.second);
   });
 
-  it('go on while main threads are blocked, whose checks say so, and take over in their place', async () => {
+  it('keep working and take over while other main threads are blocked, whose checks then warn', async () => {
     await using host = await startHost();
     const primary = host.spawn();
     await host.offering(1);

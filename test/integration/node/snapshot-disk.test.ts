@@ -37,7 +37,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     },
   );
 
-  it('a disk that has no room is noted and counted, and the node lives', async () => {
+  it('a full disk is logged and counted, and the node keeps running', async () => {
     await using place = await makeFullDisk();
     await using a = await embed('a', { runtime });
     const { notes, logger } = listening();

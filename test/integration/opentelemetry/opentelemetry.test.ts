@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([a.shutdown(), b.shutdown()]));
 
-it('makes spans of joins, events and queries, and of answers with what they do', async () => {
+it('the instrumentation creates spans for joins, events, queries and their handlers', async () => {
   using kept = new KeptSpans();
   const stop = exportSpans(kept.tracer);
   try {
@@ -51,7 +51,7 @@ it('makes spans of joins, events and queries, and of answers with what they do',
   }
 });
 
-it('has a meter read the metrics until that is stopped', async () => {
+it('a meter reads the metrics until it is stopped', async () => {
   const exporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
   const reader = new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: 3_600_000 });
   const provider = new MeterProvider({ readers: [reader] });

@@ -27,7 +27,7 @@ const list = (text: string | undefined): readonly string[] => {
 };
 
 describe('the Dockerfile', () => {
-  it('copies files that are in the repository, and what its first stage makes', () => {
+  it('copies only files of the repository, and the output of its first stage', () => {
     const tracked = execFileSync('git', ['ls-files'], { cwd: root, encoding: 'utf8' }).split('\n');
     const made = new Set(['/build/node_modules', '/build/dist']);
     for (const copy of of('COPY')) {
@@ -52,14 +52,14 @@ describe('the Dockerfile', () => {
     }
   });
 
-  it('runs as a user without rights, by its number, and lets any other keep its state', () => {
+  it('runs as an unprivileged numeric user, and lets any other user write its state', () => {
     expect(of('USER')).toEqual(['1000:1000']);
     const [volume] = of('VOLUME');
     expect(of('RUN').at(-1)).toContain(`install -d -m 1777 ${volume}`);
     expect(list(of('CMD')[0])).toContain(`-data-dir=${volume}`);
   });
 
-  it('builds from what it copies an agent that gets ready, and leaves when it is stopped', async () => {
+  it('builds an agent from the copied files, which becomes ready and leaves when it is stopped', async () => {
     await using image = await builtStage();
     const command = [...list(of('ENTRYPOINT')[0]), ...list(of('CMD')[0])];
     await using agent = await startPackaged(command, image.script);

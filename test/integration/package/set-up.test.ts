@@ -15,7 +15,7 @@ import { root } from './packaged-agent.ts';
 const run = promisify(execFile);
 
 it.runIf(findProgram('apt-get') !== undefined)(
-  "unpacks a package from the system's own archive, although another source is broken",
+  "the set-up unpacks a package from the system's own archive, although another source is broken",
   async () => {
     await using folder = temporaryFolder();
     const at = (path: string): string => join(folder.path, path);

@@ -60,7 +60,7 @@ describe('the systemd unit', () => {
     expect(values).toEqual(['notify', 'all', '90']);
   });
 
-  it('names nothing twice, and keeps what it writes where systemd lets it', () => {
+  it('repeats no setting, and uses only its state and configuration directories', () => {
     const keys = service.map(([key]) => key).filter((key) => key !== 'SystemCallFilter');
     expect(keys).toEqual([...new Set(keys)]);
     const state = `/var/lib/${one('StateDirectory')}`;
@@ -73,17 +73,20 @@ describe('the systemd unit', () => {
   });
 
   // Where there is no systemd, what is in the unit is what the other tests read.
-  it.skipIf(!hasAnalyze)('is one that systemd takes, with little that it may do', async () => {
-    using folder = temporaryFolder();
-    const unit = join(folder.path, 'folkmoot.service');
-    // The command need not be installed here.
-    await writeFile(unit, text.replace('ExecStart=folkmoot', 'ExecStart=/bin/sh'));
-    const verified = analyze(['verify', '--man=no', unit]);
-    expect(verified).toEqual({ status: 0, said: '' });
-    const threshold = `--threshold=${exposureMax * 10}`;
-    const secured = analyze(['security', '--offline=true', threshold, '--no-pager', unit]);
-    expect(secured.status, secured.said).toBe(0);
-  });
+  it.skipIf(!hasAnalyze)(
+    'passes the verification and the security threshold of systemd-analyze',
+    async () => {
+      using folder = temporaryFolder();
+      const unit = join(folder.path, 'folkmoot.service');
+      // The command need not be installed here.
+      await writeFile(unit, text.replace('ExecStart=folkmoot', 'ExecStart=/bin/sh'));
+      const verified = analyze(['verify', '--man=no', unit]);
+      expect(verified).toEqual({ status: 0, said: '' });
+      const threshold = `--threshold=${exposureMax * 10}`;
+      const secured = analyze(['security', '--offline=true', threshold, '--no-pager', unit]);
+      expect(secured.status, secured.said).toBe(0);
+    },
+  );
 });
 
 interface Analysis {

@@ -112,7 +112,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(changes.at(-1)).toMatchObject({ instances: [], removed: [{ node: 'a' }] });
   });
 
-  it('services of several nodes are balanced, placed by key alike everywhere, and go with a leave', async () => {
+  it('services of several nodes are balanced, get the same keys on all nodes, and are removed at a leave', async () => {
     await using crew = new Crew();
     const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
     const [a, b, c] = servers;
@@ -132,7 +132,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(await b.registry.stats()).toMatchObject({ owners: expect.any(Number), freezes: 0 });
   });
 
-  it('checks run: on a function of the main thread, on a port, by report, on the event loop', async () => {
+  it('function, TCP, TTL and event loop checks all run', async () => {
     await using crew = new Crew();
     const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;

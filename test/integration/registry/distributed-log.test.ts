@@ -54,7 +54,7 @@ describe('the distributed log', () => {
     },
   );
 
-  it('ends in good order at an interrupt', { tags: 'long' }, async () => {
+  it('shuts down cleanly at an interrupt', { tags: 'long' }, async () => {
     await using demo = runExample('--servers', '2');
     await waitFor(() => demo.text().includes('records acknowledged: log-'), {
       describe: 'the producer writes',

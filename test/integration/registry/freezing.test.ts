@@ -18,7 +18,7 @@ async function cluster(crew: Crew, count: number): Promise<readonly RegistryHost
 
 describe('the registry of a process', () => {
   it(
-    'keeps the services of most members when they fall silent at once, marked and last, and then lets go',
+    'keeps services as stale when most members fall silent at once, and drops them after the freeze',
     { tags: 'long' },
     async () => {
       await using crew = new Crew();

@@ -36,7 +36,7 @@ describe('servers of the log', () => {
     for (const server of [a, b, c]) expect(server.sequences()).toEqual([0]);
   });
 
-  it('promise nothing while too few of them have it, and take it once when it is sent again', async () => {
+  it('confirm no record while too few have it, and store it once when it is sent again', async () => {
     const [a, b, c] = [await start('a', 3, 500), await start('b', 3), await start('c', 3)];
     acquaint(a, b);
     await expect(a.post(0)).resolves.toMatchObject({ status: 503 });
@@ -50,7 +50,7 @@ describe('servers of the log', () => {
     expect([a, b, c].map(({ store }) => store.doubles)).toEqual([0, 0, 0]);
   });
 
-  it('pass on the records of one that is dead', async () => {
+  it('replicate the records of a dead server', async () => {
     const [a, b] = [await start('a', 2), await start('b', 2)];
     acquaint(a, b);
     for (const sequence of [0, 1, 2]) await a.post(sequence);
@@ -61,7 +61,7 @@ describe('servers of the log', () => {
     expect(c.store.offsets.get(a.store.origin)).toBe(3);
   });
 
-  it('pass on the records of one that others cannot reach, although it is there', async () => {
+  it('replicate the records of a running server that others cannot reach', async () => {
     const [a, b, c] = [await start('a', 2), await start('b', 2), await start('c', 1)];
     acquaint(a, b);
     await a.post(0);
@@ -70,7 +70,7 @@ describe('servers of the log', () => {
     await expectAllHave([a, b, c], [0]);
   });
 
-  it('lose and double nothing of one that comes back with its files', async () => {
+  it('neither lose nor duplicate records of a server that returns with its files', async () => {
     const [a, b] = [await start('a', 2), await start('b', 2)];
     acquaint(a, b);
     for (const sequence of [0, 1]) await a.post(sequence);
@@ -102,7 +102,7 @@ describe('servers of the log', () => {
     expect(seen[2]).toEqual(seen[0]);
   });
 
-  it('carry more than a page, and long records', async () => {
+  it('replicate long records, and more than one page of records', async () => {
     const [a, b] = [await start('a', 1), await start('b', 1)];
     const body = '\u0000'.repeat(16_000);
     for (let sequence = 0; sequence < 40; sequence += 1) await a.post(sequence, body);
@@ -111,7 +111,7 @@ describe('servers of the log', () => {
     expect(await b.read()).toEqual(await a.read());
   });
 
-  it('count for nothing once they are gone', async () => {
+  it('do not count the copy on a server that has gone', async () => {
     const [a, b, c] = [await start('a', 3, 500), await start('b', 3), await start('c', 3)];
     acquaint(a, b, c);
     await a.post(0);

@@ -10,7 +10,7 @@ import type { HeardChange, RegistryHost } from '../../support/service-host.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 describe('services of real processes', () => {
-  it('leave resolve of all others when their process is killed, and come back with it', async () => {
+  it('are no longer resolved when their process is killed, and return when it restarts', async () => {
     await using crew = new Crew();
     const hosts = await cluster(crew, 5);
     const [owner, ...others] = parts(hosts);
@@ -130,7 +130,7 @@ describe('services of real processes', () => {
     }
   });
 
-  it('do not flicker when the thread dies that gossips and checks', async () => {
+  it('stay listed without a gap when the worker thread dies', async () => {
     await using crew = new Crew();
     const [owner, ...others] = parts(await cluster(crew, 3));
     const check = { eventLoop: true, intervalMs: 200, initialStatus: 'passing' } as const;

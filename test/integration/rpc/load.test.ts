@@ -11,7 +11,7 @@ import { waitFor } from '../../support/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 import { crowdedAgent, handshake, mebibyte, monitor, rounds, startSocket } from './crowd.ts';
 
-it('answers probes and keeps its memory bounded in a crowd', async () => {
+it('a node answers probes and keeps its memory bounded under many RPC clients', async () => {
   await using crew = new Crew();
   const { agent, clients, rogues, crowd, grownBytes } = await crowdedAgent(crew);
   const pinged = crew.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
@@ -26,7 +26,7 @@ it('answers probes and keeps its memory bounded in a crowd', async () => {
   });
 });
 
-it('leaves out what stalled readers of a stream cannot take, and counts it', async () => {
+it('the RPC port drops and counts the records that a stalled reader cannot take', async () => {
   await using crew = new Crew();
   const node = crew.add(await embed('told'));
   const lines = new Subject<string>();

@@ -117,7 +117,7 @@ describe.concurrent('an observer', () => {
     expect(observer.registry.resolve('web')).toHaveLength(1);
   });
 
-  it('misses nothing when the journal of its member is too short, nor do fifty of them', async () => {
+  it('misses nothing when the journal of its member is too short, even with fifty observers', async () => {
     await using a = await member('a', { journalEntriesMax: 1 });
     const observers = await Promise.all(
       Array.from({ length: 50 }, () => createObserver({ address: a.address, authKey })),
@@ -132,7 +132,7 @@ describe.concurrent('an observer', () => {
     }
   });
 
-  it('says what it cannot do', async () => {
+  it('explains why it refuses an unsupported call', async () => {
     await using a = await member('a');
     const { address } = a;
     const port = await freePort(ip);

@@ -13,7 +13,7 @@ import { ScriptedBackend } from '../../unit/ports/rpc/scripted-backend.ts';
 const header = (Command: string, Seq = 1) => valueOf(requestHeader, { Command, Seq });
 const handshake = [header('handshake'), valueOf(commands.handshake.request, { Version: 1 })];
 
-it('lets the event loop run between pipelined requests that take long', async () => {
+it('the RPC port lets the event loop run between pipelined requests that take long', async () => {
   const order: string[] = [];
   const ask = async (): Promise<null> => {
     order.push('request');
@@ -33,7 +33,7 @@ it('lets the event loop run between pipelined requests that take long', async ()
   expect(order).toEqual(['request', 'others', 'request', 'others']);
 });
 
-it('emits pipelined events together, and answers them in order after the client has closed its side', async () => {
+it('the RPC port emits pipelined events together, and answers them in order after the client has closed its side', async () => {
   const emitted: { name: string; resolve: () => void; reject: (error: Error) => void }[] = [];
   const backend = Object.assign(new ScriptedBackend(), {
     emit: (name: string) =>

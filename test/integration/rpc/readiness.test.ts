@@ -73,7 +73,7 @@ describe.concurrent('a node that is not ready', () => {
     expect(Object.values(seen).flat()).not.toContain(0);
   });
 
-  it('says so to folkmoot ready and to the page, until it is', async () => {
+  it('is shown as not ready by folkmoot ready and by the page, until it is ready', async () => {
     await using other = await member('other');
     await using a = await member('a', 0, { minMembers: 2 });
     const http = await serveConsulHttp(a.node, { listen: `${ip}:0` });
@@ -91,7 +91,7 @@ describe.concurrent('a node that is not ready', () => {
   });
 });
 
-it('counts an agent that does not report readiness as ready, and says why', async () => {
+it('folkmoot ready counts an agent that does not report readiness as ready, and says why', async () => {
   await using a = await member('a');
   await using asSerf = new RpcServer(new NodeBackend(a.node), { listen: { ip, port: 0 } });
   await asSerf.open();

@@ -166,7 +166,7 @@ describe('a client of a node', () => {
   });
 
   // Go: TestRPCClient_Keys_EncryptionDisabledError
-  it('hears by name that keys need encryption', async () => {
+  it('gets an error for each key operation if encryption is off', async () => {
     await using crew = new Crew();
     const { client } = await serve(crew, 'a');
     const operations = [
@@ -201,7 +201,7 @@ describe('a client of a node', () => {
 
 describe('the RPC port', () => {
   // Go: TestRPCClientAuth
-  it('wants the auth key of everyone, and is not opened to others without one', async () => {
+  it('demands the auth key, and listens beyond loopback without one only if that is allowed', async () => {
     await using crew = new Crew();
     const { node, server, client } = await serve(crew, 'a', {}, { authKey: 'sekret' });
     expect(await client.members()).toHaveLength(1);
@@ -259,7 +259,7 @@ describe('the RPC port', () => {
     socket.destroy();
   });
 
-  it('takes no more clients than it may, and closes with the node', async () => {
+  it('refuses clients beyond its limit, and closes with the node', async () => {
     await using crew = new Crew();
     const { node, server, client } = await serve(crew, 'a', {}, { connectionsMax: 2 });
     crew.add(await connectRpc({ address: addressOf(server) }));

@@ -101,7 +101,7 @@ describe('the settings of provider=k8s', () => {
 });
 
 describe('a look-up of pods', () => {
-  it('gives those that may gossip, ready or not, and none whose address may be a stranger by now', async () => {
+  it('returns the pods that may gossip, ready or not, and none whose address may have been reused', async () => {
     const conditions = [{ type: 'Ready', status: 'False' }];
     using api = await startApi(() => ({
       items: [

@@ -29,7 +29,7 @@ import { expectEachRowFound, searchFor } from '../../support/page-search.ts';
 const hostile = '<img src=x onerror="document.title=\'run\'">';
 const readToken = 'let me see';
 
-describe.skipIf(chromium === undefined)('the page for people, in chromium', () => {
+describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
   let node: FolkmootNode;
   let other: FolkmootNode;
   /** In a process of its own, which can be stopped. */
@@ -340,7 +340,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'n1 has never heard of a node with this name.');
   });
 
-  it('leaves the connection to others while it is hidden, and then has everything', async () => {
+  it('closes its live connection while it is hidden, and catches up when it is shown', async () => {
     const hide = (isHidden: boolean): Promise<unknown> =>
       page.evaluate(`Object.defineProperty(document, 'hidden', { configurable: true, value: ${isHidden} });
         document.dispatchEvent(new Event('visibilitychange'))`);
@@ -372,7 +372,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'unknown', 'was passing before the node failed');
   });
 
-  it('has run without an error, and nothing that was not its own', () => {
+  it('has reported no error in the browser', () => {
     expect(errors).toEqual([]);
   });
 });

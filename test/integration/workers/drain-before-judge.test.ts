@@ -116,11 +116,11 @@ function oneTrial(
 
 describe('a deadline that passes while the own thread is blocked', () => {
   for (const origin of Object.keys(origins) as Origin[]) {
-    it(`condemns a peer that answered, when judged at once after ${origin}`, async () => {
+    it(`wrongly suspects a peer that answered, if it is handled at once after ${origin}`, async () => {
       expect(await falseVerdicts(origin, 0, judgeAtOnce)).toBe(trials);
     });
 
-    it(`condemns nobody when the sockets are read first, after ${origin}`, async () => {
+    it(`suspects nobody when the sockets are read first, after ${origin}`, async () => {
       expect(await falseVerdicts(origin, 0, drainFirst)).toBe(0);
     });
   }

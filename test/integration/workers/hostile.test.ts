@@ -42,7 +42,7 @@ async function runArena(): Promise<readonly Outcome[]> {
 }
 
 it.skipIf(!hasNamespaces)(
-  'bombs, nests, absurd counts and times, damaged ciphertexts and floods are counted, and end nobody',
+  'compression bombs, deep nesting, absurd numbers, damaged ciphertexts and floods are counted, and crash no node',
   async () => {
     const results = await runArena();
     expect(results.length).toBeGreaterThan(15);

@@ -114,7 +114,7 @@ describe('an inline engine', () => {
     await expect(runtime.stats()).rejects.toMatchObject({ details: { state: 'shutdown' } });
   });
 
-  it('carries a question to the user and the verdict back, and notes a delegate that fails', async () => {
+  it('passes a question to the user’s delegate and its verdict back, and logs a delegate that fails', async () => {
     const network = memoryNetwork();
     const verdict: Verdict = { accept: false, reason: 'not these' };
     let asked = 0;
@@ -192,7 +192,7 @@ describe('an inline engine', () => {
     expect(recorder.members.get('a')?.tags.get('at')).toBe('3');
   });
 
-  it('refuses a command too many instead of queueing without end', async () => {
+  it('refuses a command with ERR_OVERLOAD while too many are pending', async () => {
     const network = memoryNetwork();
     const runtime = await startInline(
       runtimeOptions({ name: 'a', bind: { ip: '10.0.0.1', port: 0 } }),

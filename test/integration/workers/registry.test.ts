@@ -70,7 +70,7 @@ describe('the registrar in a worker thread', () => {
     return { runtime, recorder };
   }
 
-  it('finds a hung main thread critical, by the memory that both have', async () => {
+  it('detects a blocked main thread through shared memory, and turns its check critical', async () => {
     const { runtime, recorder } = await start();
     const beat = new MainBeat();
     try {
@@ -92,7 +92,7 @@ describe('the registrar in a worker thread', () => {
     }
   });
 
-  it('has functions run on the main thread, and their results back', async () => {
+  it('runs check functions on the main thread, and receives their results', async () => {
     const { runtime, recorder } = await start();
     const registration = { record, checks: [checkOf({ kind: 'function' })] };
     expect(await runtime.registrar({ kind: 'register', registration })).toMatchObject({ ok: true });

@@ -62,7 +62,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       expect(runtime.advertised).toEqual(runtime.bound);
     });
 
-    it('joins, and both list both', async () => {
+    it('joins another runtime, and each lists both members', async () => {
       // A tether or a periodic push/pull would be a second stream.
       const [a, b] = await pair({ engine: { tethers: false, pushPullIntervalMs: 0 } });
       expect(a.recorder.named('alive')).toEqual(['a', 'b']);
@@ -77,7 +77,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       expect(a.recorder.named('alive')).toEqual(['a', 'b']);
     });
 
-    it('reports a join that is not let in, and counts why', async () => {
+    it('reports a refused join, and counts the reason', async () => {
       const a = await start({ name: 'a', keys: [new Uint8Array(16).fill(1)] });
       const b = await start({ name: 'b', keys: [new Uint8Array(16).fill(2)] });
       const joined = await join(a, b);
@@ -132,7 +132,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       expect(a.recorder.checkpoints).toHaveLength(1);
     });
 
-    it('advertises what it is told to, the bound port for port 0', async () => {
+    it('advertises the configured address, with the bound port in place of port 0', async () => {
       subject ??= subjectOf();
       const { start: startIt, ip } = await subject;
       const options = runtimeOptions({ name: 'a', bind: { ip, port: 0 } });
@@ -163,7 +163,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       expect(again.runtime.bound).toEqual(runtime.bound);
     });
 
-    it('is told that its name is taken when it joins with one', async () => {
+    it('reports a name conflict when it joins under a name that is in use', async () => {
       const [a, b] = await pair();
       const impostor = await start({ name: 'b' });
       expect(await join(impostor, a)).toMatchObject({ failures: [{ reason: 'name-taken' }] });

@@ -223,7 +223,7 @@ describe('an engine in a worker thread', () => {
     expect(bad).toEqual([]);
   });
 
-  it('counts junk and lives on', async () => {
+  it('counts malformed input, and keeps running', async () => {
     const { runtime } = await start({ name: 'a' });
     const socket = createSocket('udp4');
     for (let sent = 0; sent < 200; sent += 1) {
