@@ -109,7 +109,7 @@ const isLeftOut = (line: string): boolean =>
 const isLog = (line: string): boolean => / agent(?:\.ipc)?: | serf: EventMember/.test(line);
 
 describeWithPeers('the console', (peer) => {
-  it('reads the same from start to end, but for the reasons of what failed', async () => {
+  it('prints the same as a Go agent from start to end, except for the reasons of failures', async () => {
     await using crew = new Crew();
     const sides = await Promise.all([startSide(crew, peer, 'go'), startSide(crew, peer, 'ours')]);
     await Promise.all(sides.map(drive));

@@ -95,7 +95,7 @@ describeWithPeers('the configuration of the Go agent', (peer) => {
     expect(() => decodeConfig(JSON.stringify(all), file)).not.toThrow();
   });
 
-  it('has no key that we do not know', async () => {
+  it('has no key that Folkmoot does not know', async () => {
     // The tags of its structures are in the program.
     const program = await readFile(peer.binary, 'latin1');
     const names = [...program.matchAll(/mapstructure:"([a-z_0-9]+)"/g)].map(([, name]) => name);

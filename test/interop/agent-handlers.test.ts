@@ -150,7 +150,7 @@ describeWithPeers('the same script', (peer) => {
     expect((await expectSame(place, 'SERF_USER_EVENT=two words\n'))[0]).toMatch(/input 0\na\nb\n$/);
   });
 
-  it('answers queries the same under both, and does not if it fails or says too much', async () => {
+  it('answers queries alike under both agents, and gives no answer if it fails or prints too much', async () => {
     await using crew = new Crew();
     const { place, third } = await cluster(crew, peer);
     const answer = 'out\nerr\nagain east\n';

@@ -31,7 +31,7 @@ function introduce(agent: Agent, other: Agent): Promise<unknown> {
     : agent.join(other.address);
 }
 
-describeWithPeers('a name that two have', (peer) => {
+describeWithPeers('a name that two agents claim', (peer) => {
   it.each<[holder: Kind, stranger: Kind]>([
     ['go', 'ours'],
     ['ours', 'go'],

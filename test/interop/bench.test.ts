@@ -28,7 +28,7 @@ describeWithPeers(
       );
     });
 
-    it('measures the floor of a join', async () => {
+    it('measures the lower bound of a join’s duration', async () => {
       const { stdout } = await bench('join', '--quick', '--kinds', 'floor');
       expect(stdout).toMatch(/\| N = 3, local \| all see all, ms \| [\d.,]+ \|/);
     });

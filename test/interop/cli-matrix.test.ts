@@ -204,7 +204,7 @@ function isOnItsStream({ who, exitCode, stderr }: Said, args: readonly string[])
 }
 
 describeWithPeers('serf and folkmoot, each at a Go agent and at a Folkmoot agent', (peer) => {
-  it('say the same and end the same, for every subcommand, in success and in error', async () => {
+  it('print the same output and exit with the same code for every subcommand, on success and on error', async () => {
     await using crew = new Crew();
     const matrix = await SubcommandMatrix.start(crew, peer);
     const found: unknown[] = [];

@@ -153,7 +153,7 @@ seen.append(sorted(c.catalog.services()[1]))
 print(json.dumps(seen))
 `;
 
-  it.each(agents)('does the same with %s', async (agent) => {
+  it.each(agents)('gets the same results from %s', async (agent) => {
     const { stdout } = await new Promise<{ readonly stdout: string }>((resolve, reject) => {
       execFile('/usr/bin/python3', ['-c', script, addressOf(agent)], (error, out) =>
         error === null ? resolve({ stdout: out }) : reject(error),
@@ -164,7 +164,7 @@ print(json.dumps(seen))
 });
 
 // Both mostly wait.
-describe.concurrent('who looks on', () => {
+describe.concurrent('read-only clients', () => {
   type Labels = Readonly<Record<string, string>>;
 
   it.skipIf(prometheus === '')(

@@ -136,7 +136,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     await removeFolder(home);
   });
 
-  it('is asked by Node.js', async () => {
+  it('answers the A, SRV and PTR queries of Node.js', async () => {
     const resolver = new Resolver();
     resolver.setServers([`127.0.0.1:${ports.dns}`]);
     expect((await resolver.resolve4('web.service.consul')).toSorted()).toEqual(addresses);
@@ -162,7 +162,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     });
   });
 
-  it.skipIf(findProgram('dig') === undefined)('is asked by dig, by UDP and TCP', async () => {
+  it.skipIf(findProgram('dig') === undefined)('answers dig over UDP and TCP', async () => {
     const places = [
       `1 1 ${ports.web} n1.node.${zoneOf('consul')}.`,
       `1 3 ${ports.web} 7f000002.addr.${zoneOf('consul')}.`,
@@ -173,7 +173,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     }
   });
 
-  it.skipIf(findProgram('haproxy') === undefined)('feeds HAProxy', async () => {
+  it.skipIf(findProgram('haproxy') === undefined)('gives HAProxy its servers', async () => {
     const port = await freePort('127.0.0.1');
     const frame = [
       'defaults',
@@ -189,7 +189,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     expect(await reachedFrom(port)).toEqual(addresses);
   });
 
-  it.skipIf(findProgram('nginx') === undefined)('feeds nginx', async () => {
+  it.skipIf(findProgram('nginx') === undefined)('gives nginx its servers', async () => {
     const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
       .map((name) => `${name}_temp_path ${home}/${name};`)
       .join(' ');
@@ -199,48 +199,65 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     expect(await reachedFrom(ports.entry)).toEqual(addresses);
   });
 
-  it.skipIf(findProgram('unbound') === undefined)('is asked by unbound', async () => {
-    const own = `server:\n  interface: 127.0.0.1@${ports.resolver}\n  use-syslog: no\n  chroot: ""\n  username: ""\n  directory: "${home}"\n  pidfile: ""\n`;
-    await start('unbound', own + linesFor('unbound'), ['-d', '-c', 'FILE']);
-    const resolver = new Resolver({ timeout: 1_000, tries: 1 });
-    resolver.setServers([`127.0.0.1:${ports.resolver}`]);
-    await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);
-  });
+  it.skipIf(findProgram('unbound') === undefined)(
+    'answers the queries that unbound forwards',
+    async () => {
+      const own = `server:\n  interface: 127.0.0.1@${ports.resolver}\n  use-syslog: no\n  chroot: ""\n  username: ""\n  directory: "${home}"\n  pidfile: ""\n`;
+      await start('unbound', own + linesFor('unbound'), ['-d', '-c', 'FILE']);
+      const resolver = new Resolver({ timeout: 1_000, tries: 1 });
+      resolver.setServers([`127.0.0.1:${ports.resolver}`]);
+      await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);
+    },
+  );
 
-  it.skipIf(findProgram('dnsmasq') === undefined)('is asked by dnsmasq', async () => {
-    const port = await freePort('127.0.0.1');
-    const flags = ['--no-resolv', '--listen-address=127.0.0.1', '--bind-interfaces'];
-    const args = ['-k', `--port=${port}`, ...flags, '-C', 'FILE', '-x', join(home, 'dnsmasq.pid')];
-    await start('dnsmasq', linesFor('dnsmasq'), args);
-    const resolver = new Resolver({ timeout: 1_000, tries: 1 });
-    resolver.setServers([`127.0.0.1:${port}`]);
-    await waitFor(async () => (await resolver.resolve4('web.service.folkmoot')).length === 2);
-  });
+  it.skipIf(findProgram('dnsmasq') === undefined)(
+    'answers the queries that dnsmasq forwards',
+    async () => {
+      const port = await freePort('127.0.0.1');
+      const flags = ['--no-resolv', '--listen-address=127.0.0.1', '--bind-interfaces'];
+      const args = [
+        '-k',
+        `--port=${port}`,
+        ...flags,
+        '-C',
+        'FILE',
+        '-x',
+        join(home, 'dnsmasq.pid'),
+      ];
+      await start('dnsmasq', linesFor('dnsmasq'), args);
+      const resolver = new Resolver({ timeout: 1_000, tries: 1 });
+      resolver.setServers([`127.0.0.1:${port}`]);
+      await waitFor(async () => (await resolver.resolve4('web.service.folkmoot')).length === 2);
+    },
+  );
 
   const resolved = serverProgram('systemd-resolved');
   const binary = 'binary' in resolved ? resolved.binary : '';
   const reason = 'reason' in resolved ? resolved.reason : '';
-  it.skipIf(!hasNamespaces || binary === '')(`is asked by systemd-resolved ${reason}`, async () => {
-    const port = await freePort('127.0.0.1');
-    // It reads fixed files and writes below /run: it gets its own of both, and a port of its own.
-    const others = `LLMNR=no\nMulticastDNS=no\nDNSStubListener=no\nDNSStubListenerExtra=127.0.0.1:${port}\n`;
-    const script = `set -e
+  it.skipIf(!hasNamespaces || binary === '')(
+    `answers the queries of systemd-resolved ${reason}`,
+    async () => {
+      const port = await freePort('127.0.0.1');
+      // It reads fixed files and writes below /run: it gets its own of both, and a port of its own.
+      const others = `LLMNR=no\nMulticastDNS=no\nDNSStubListener=no\nDNSStubListenerExtra=127.0.0.1:${port}\n`;
+      const script = `set -e
 mount -t tmpfs none /run
 mkdir -p /run/systemd/resolve /run/systemd/netif
 chown -R nobody /run/systemd
 mount --bind "$1" /etc/systemd
 exec setpriv --reuid=nobody --regid=nogroup --clear-groups --inh-caps=+setpcap --ambient-caps=+setpcap "$2"`;
-    const folder = join(home, 'systemd');
-    await mkdir(folder, { mode: 0o755 });
-    await writeFile(join(folder, 'resolved.conf'), linesFor('ini') + others);
-    await chmod(home, 0o755);
-    const args = ['-m', 'sh', '-c', script, 'sh', folder, binary];
-    crew.add(new Child({ command: 'unshare', args }));
-    const resolver = new Resolver({ timeout: 1_000, tries: 1 });
-    resolver.setServers([`127.0.0.1:${port}`]);
-    await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);
-    await expect(resolver.resolve4('no.service.folkmoot')).rejects.toMatchObject({
-      code: 'ENOTFOUND',
-    });
-  });
+      const folder = join(home, 'systemd');
+      await mkdir(folder, { mode: 0o755 });
+      await writeFile(join(folder, 'resolved.conf'), linesFor('ini') + others);
+      await chmod(home, 0o755);
+      const args = ['-m', 'sh', '-c', script, 'sh', folder, binary];
+      crew.add(new Child({ command: 'unshare', args }));
+      const resolver = new Resolver({ timeout: 1_000, tries: 1 });
+      resolver.setServers([`127.0.0.1:${port}`]);
+      await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);
+      await expect(resolver.resolve4('no.service.folkmoot')).rejects.toMatchObject({
+        code: 'ENOTFOUND',
+      });
+    },
+  );
 }

@@ -264,8 +264,8 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
 });
 
 describe.runIf(hasNamespaces)('the doctor among Serf’s agents', () => {
-  describeWithPeers('finds what can be tried with them', (peer) => {
-    it('which is the way there with packets of real size, and their acks', async () => {
+  describeWithPeers('without a member that can dial back', (peer) => {
+    it('tests the outgoing path with full-size packets, and finds an MTU that is too small', async () => {
       await using crew = new Crew();
       await using agents = new Crew();
       const on = await ward(crew, agents, 2);

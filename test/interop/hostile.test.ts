@@ -25,18 +25,21 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
     { what: 'another key', go: key, folkmoot: otherKey },
     { what: 'no key', go: key, folkmoot: undefined },
     { what: 'a key that Go has not', go: undefined, folkmoot: key },
-  ])('with $what neither joins nor is joined, says so, and lives', async ({ go, folkmoot }) => {
-    await using crew = new Crew();
-    const encrypt = go === undefined ? {} : { encrypt: go };
-    const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
-    const node = crew.add(await startOurNode({ name: 'our', encryptKey: folkmoot }));
-    const error = await errorOf(node.join(agent.address));
-    expect(error).toMatchObject({ code: 'ERR_JOIN' });
-    expect(error.message).toContain(agent.address);
-    await expect(agent.join(node.address)).rejects.toThrow(/oining/);
-    await expectAlone(node);
-    expect(await dropsOf(node)).toBeGreaterThan(0);
-  });
+  ])(
+    'with $what can neither join nor be joined, reports that, and keeps running',
+    async ({ go, folkmoot }) => {
+      await using crew = new Crew();
+      const encrypt = go === undefined ? {} : { encrypt: go };
+      const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
+      const node = crew.add(await startOurNode({ name: 'our', encryptKey: folkmoot }));
+      const error = await errorOf(node.join(agent.address));
+      expect(error).toMatchObject({ code: 'ERR_JOIN' });
+      expect(error.message).toContain(agent.address);
+      await expect(agent.join(node.address)).rejects.toThrow(/oining/);
+      await expectAlone(node);
+      expect(await dropsOf(node)).toBeGreaterThan(0);
+    },
+  );
 
   it('under the name of a Go agent does not join, and the agent stays', async () => {
     await using crew = new Crew();

@@ -46,7 +46,7 @@ function byFolkmoot({ keys }: FolkmootNode): Rotation {
 
 describeWithPeers('an encrypted cluster of two Go agents and two Folkmoot nodes', (peer) => {
   it.each(['a Go agent', 'a Folkmoot node'] as const)(
-    'changes its key at the wish of %s, and loses no event and no member',
+    'changes its key at the request of %s, and loses no event and no member',
     async (who) => {
       await using crew = new Crew();
       const [oldKey, newKey] = [newKeyText(), newKeyText()];

@@ -60,7 +60,7 @@ async function say(crew: Crew, command: string): Promise<readonly string[]> {
 }
 
 describeWithPeers('a script for serf', (peer) => {
-  it('says the same when folkmoot is what it calls', async () => {
+  it('prints the same when it calls folkmoot instead', async () => {
     await using crew = new Crew();
     const folkmoot = `'${process.execPath}' '${program}'`;
     const [theirs, fromFolkmoot] = await Promise.all([say(crew, peer.binary), say(crew, folkmoot)]);

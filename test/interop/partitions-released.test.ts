@@ -87,7 +87,7 @@ describe.skipIf(release?.status !== 'ready')('0.4.0', () => {
     await expectSharedBy('bd');
   });
 
-  it('fails the property of the partitioned log', async () => {
+  it('loses, hides or over-replicates records in the stories of the partitioned log', async () => {
     type Folkmoot = NonNullable<StoryOptions['folkmoot']>;
     const old = await load<Folkmoot>('registry/index.js', 'testing/index.js');
     const folkmoot = { ...old, planRestart: async () => undefined };

@@ -26,25 +26,37 @@ describeRegistry({
   also: (registries) => {
     sharedConsulTests(() => consul, registries);
 
-    it.concurrent('skips a service of others that Consul cannot be asked for', async () => {
-      await consul.put('agent/service/register', { ID: 'slashed', Name: '/api/orders', Port: 80 });
-      await waitFor(
-        async () => '/api/orders' in ((await consul.get('catalog/services')) as object),
-      );
-      const { warnings, logger } = keptWarnings();
-      await using reader = await connect({ logger });
-      expect(reader.resolve('consul')).toHaveLength(1);
-      expect(warnings).toMatchObject([{ key: '/api/orders' }]);
-      await consul.put('agent/service/deregister/slashed');
-    });
+    it.concurrent(
+      'a registry on Consul skips a service of others that Consul cannot be asked for',
+      async () => {
+        await consul.put('agent/service/register', {
+          ID: 'slashed',
+          Name: '/api/orders',
+          Port: 80,
+        });
+        await waitFor(
+          async () => '/api/orders' in ((await consul.get('catalog/services')) as object),
+        );
+        const { warnings, logger } = keptWarnings();
+        await using reader = await connect({ logger });
+        expect(reader.resolve('consul')).toHaveLength(1);
+        expect(warnings).toMatchObject([{ key: '/api/orders' }]);
+        await consul.put('agent/service/deregister/slashed');
+      },
+    );
 
-    it.concurrent('needs no more of a token than the manual says', async () => {
-      await using owner = await connect({ token: await tokenFor('write') });
-      await owner.register({ service: 'least', port: 80 });
-      expect(await resolved(registries().b, 'least', 1)).toMatchObject([{ address: '127.0.0.1' }]);
-    });
+    it.concurrent(
+      'a registry on Consul needs only the token permissions that the manual lists',
+      async () => {
+        await using owner = await connect({ token: await tokenFor('write') });
+        await owner.register({ service: 'least', port: 80 });
+        expect(await resolved(registries().b, 'least', 1)).toMatchObject([
+          { address: '127.0.0.1' },
+        ]);
+      },
+    );
 
-    it('reports a refused registration, and stores nothing of it', async () => {
+    it('a registry on Consul reports a refused registration, and stores nothing of it', async () => {
       const { a } = registries();
       const url = consul.url;
       const reading = await connect({ token: await tokenFor('read') });

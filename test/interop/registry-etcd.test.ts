@@ -26,7 +26,7 @@ describeRegistry({
   hasServer: true,
   skip: status !== 'ready',
   also: (registries) => {
-    it('is found by clients of gRPC while it takes requests', async () => {
+    it('a registry on etcd is found by clients of gRPC while it takes requests', async () => {
       const { a } = registries();
       const checks = [{ name: 'ready', ttlMs: 600_000 }];
       const log = await a.register({ service: 'plain', address: '::1', port: 8_080, checks });
@@ -51,7 +51,7 @@ describeRegistry({
       expect(await etcd.read('folkmoot/services/plain/')).toEqual({});
     });
 
-    it("reads what others have registered, in gRPC's layout and in Folkmoot's", async () => {
+    it("a registry on etcd reads what others have registered, in gRPC's layout and in Folkmoot's", async () => {
       const { a } = registries();
       const theirs = { Op: 0, Addr: '10.0.0.7:99', Metadata: { version: 3 } };
       await etcd.put('folkmoot/grpc/Old_Service/10.0.0.7:99', theirs);
@@ -68,7 +68,7 @@ describeRegistry({
       await etcd.delete('folkmoot/services/least/1');
     });
 
-    it('registers again what somebody else has deleted', async () => {
+    it('a registry on etcd registers again what somebody else has deleted', async () => {
       const { a, b } = registries();
       const log = await a.register({ service: 'tough', port: 1 });
       const [before] = await resolved(b, 'tough', 1);
@@ -78,7 +78,7 @@ describeRegistry({
       await log.deregister();
     });
 
-    it('follows each of many listed services and no other, and skips keys that are not services', async () => {
+    it('a registry on etcd follows each of many listed services and no other, and skips keys that are not services', async () => {
       const services = Array.from({ length: 20 }, (_, index) => `listed-${index}`);
       const { warnings, logger } = keptWarnings();
       await using reader = await connect({ services, logger });
@@ -94,7 +94,7 @@ describeRegistry({
       await etcd.deleteAll('folkmoot/services/listed-');
     });
 
-    it('repairs both layouts of services that it does not follow', async () => {
+    it('a registry on etcd repairs both layouts of services that it does not follow', async () => {
       await using owner = await connect({ name: 'blind', services: ['other'], ttlMs: 2_000 });
       await owner.register({ service: 'unseen', id: 'changed', port: 1 });
       await owner.register({ service: 'unseen', id: 'deleted', port: 2 });
@@ -109,7 +109,7 @@ describeRegistry({
       await waitFor(async () => isDeepStrictEqual(await read(), right));
     });
 
-    it('loses nothing while etcd is paused for longer than the leases', async () => {
+    it('a registry on etcd loses nothing while etcd is paused for longer than the leases', async () => {
       const { a, b } = registries();
       await using _paused = await a.register({ service: 'paused', port: 1 });
       await using reader = await connect({ ttlMs: 6_000 });
@@ -131,7 +131,7 @@ describeRegistry({
       expect([...counts]).toEqual([1]);
     });
 
-    it('repairs the outdated entries that a restored backup of etcd brings back', async () => {
+    it('a registry on etcd repairs the outdated entries that a restored backup of etcd brings back', async () => {
       const { a, b } = registries();
       // The lease in the backup has to be the present one.
       await using owner = await connect({ ttlMs: 6_000 });
@@ -156,7 +156,7 @@ describeRegistry({
       });
     });
 
-    it('reads more services than fit into one answer', async () => {
+    it('a registry on etcd reads more services than fit into one answer', async () => {
       const { a } = registries();
       const names = Array.from({ length: 501 }, (_, index) => `many-${index}`);
       const least = { address: '10.0.0.1', port: 1 };
@@ -172,7 +172,7 @@ describeRegistry({
       await waitFor(() => !names.some((name) => a.services.has(name)));
     });
 
-    it('is mirrored and compared by the command line', async () => {
+    it('a registry on etcd is mirrored and compared by the command line', async () => {
       const { a, b } = registries();
       const there = `etcd://127.0.0.1:${etcd.port}?tls=true`;
       const copies = `${there}&prefix=folkmoot/copies/&grpcPrefix=folkmoot/grpc-copies/`;
@@ -200,7 +200,7 @@ describeRegistry({
       await log.deregister();
     });
 
-    it('reports a refused request', async () => {
+    it('a registry on etcd reports a refused request', async () => {
       const url = `https://127.0.0.1:${etcd.port}`;
       for (const wrong of [{ password: 'wrong' }, { prefix: 'elsewhere/' }]) {
         const refused = connectEtcd({ url, ...access, ...wrong, logger: false });

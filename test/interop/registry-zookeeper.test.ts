@@ -47,40 +47,43 @@ describeRegistry({
   hasServer: true,
   skip: !hasZooKeeper,
   also: (registries) => {
-    it.concurrent('is mirrored and compared by the command line', async () => {
-      const { b } = registries();
-      // The tests beside this one load the machine, so the owner has a longer session than the other registries.
-      const servers = `127.0.0.1:${zooKeeper.tlsPort}`;
-      await using owner = await connectZooKeeper({
-        servers,
-        ...access,
-        name: 'source',
-        ttlMs: 10_000,
-        logger: false,
-      });
-      const there = `zookeeper://${servers}?tls=true`;
-      const copies = `${there}&path=/copies&curatorPath=/curator-copies`;
-      const environment = {
-        ZOOKEEPER_USER: access.user,
-        ZOOKEEPER_PASSWORD: access.password,
-        ZOOKEEPER_CACERT: fileURLToPath(new URL('../support/tls/ca.pem', import.meta.url)),
-      };
-      const sides = ['-from', there, '-to', copies, '-service', 'copied'];
-      const begin = (command: string) => new RunningSubcommand([command, ...sides], environment);
-      const log = await owner.register({ service: 'copied', port: 1, tags: ['v2'] });
-      // Once another registry sees it, the server has it.
-      await b.waitFor('copied');
-      expect(await begin('compare').end()).toMatchObject({ exitCode: 1, err: '' });
-      const mirror = begin('mirror');
-      await waitFor(() => mirror.out.includes('Copies: 1'));
-      expect(await begin('compare').end()).toMatchObject({ exitCode: 0, err: '' });
-      mirror.interrupt();
-      expect(await mirror.end()).toMatchObject({ exitCode: 0, err: '' });
-      await log.deregister();
-    });
+    it.concurrent(
+      'a registry on ZooKeeper is mirrored and compared by the command line',
+      async () => {
+        const { b } = registries();
+        // The tests beside this one load the machine, so the owner has a longer session than the other registries.
+        const servers = `127.0.0.1:${zooKeeper.tlsPort}`;
+        await using owner = await connectZooKeeper({
+          servers,
+          ...access,
+          name: 'source',
+          ttlMs: 10_000,
+          logger: false,
+        });
+        const there = `zookeeper://${servers}?tls=true`;
+        const copies = `${there}&path=/copies&curatorPath=/curator-copies`;
+        const environment = {
+          ZOOKEEPER_USER: access.user,
+          ZOOKEEPER_PASSWORD: access.password,
+          ZOOKEEPER_CACERT: fileURLToPath(new URL('../support/tls/ca.pem', import.meta.url)),
+        };
+        const sides = ['-from', there, '-to', copies, '-service', 'copied'];
+        const begin = (command: string) => new RunningSubcommand([command, ...sides], environment);
+        const log = await owner.register({ service: 'copied', port: 1, tags: ['v2'] });
+        // Once another registry sees it, the server has it.
+        await b.waitFor('copied');
+        expect(await begin('compare').end()).toMatchObject({ exitCode: 1, err: '' });
+        const mirror = begin('mirror');
+        await waitFor(() => mirror.out.includes('Copies: 1'));
+        expect(await begin('compare').end()).toMatchObject({ exitCode: 0, err: '' });
+        mirror.interrupt();
+        expect(await mirror.end()).toMatchObject({ exitCode: 0, err: '' });
+        await log.deregister();
+      },
+    );
 
     it.skipIf(!hasCurator).concurrent(
-      "is in the cache of Apache Curator's service discovery",
+      "a registry on ZooKeeper is in the cache of Apache Curator's service discovery",
       async () => {
         const { a } = registries();
         const log = await a.register({ service: 'plain', address: '10.1.2.3', port: 8_080 });
@@ -113,7 +116,7 @@ describeRegistry({
     );
 
     it.skipIf('reason' in prometheus).concurrent(
-      'is found by Prometheus, as by Nerve',
+      'a registry on ZooKeeper is found by Prometheus, as by Nerve',
       async () => {
         const { a } = registries();
         const log = await a.register({ service: 'scraped', address: '127.0.0.1', port: 1 });
@@ -144,7 +147,7 @@ describeRegistry({
       },
     );
 
-    it('skips a service of others that it may not list', async () => {
+    it('a registry on ZooKeeper skips a service of others that it may not list', async () => {
       await using owner = await connectZooKeeper(below('shared'));
       await owner.register({ service: 'web', port: 80 });
       await using other = await byHand();
@@ -166,7 +169,7 @@ describeRegistry({
     });
 
     // This runs alone, because its short session would expire while other tests keep the process and the CPUs busy.
-    it('repairs both layouts of services that it does not follow', async () => {
+    it('a registry on ZooKeeper repairs both layouts of services that it does not follow', async () => {
       await using owner = await connectZooKeeper({ ...below('blind'), services: ['other'] });
       await using other = await byHand();
       const { connection } = other;
@@ -186,7 +189,7 @@ describeRegistry({
       expect(await childrenOf(connection, '/blind/services/web')).toEqual([whole]);
     });
 
-    it('starts although the first server is silent', async () => {
+    it('a registry on ZooKeeper starts although the first server is silent', async () => {
       await using mute = await startMuteServer();
       const servers = [mute, zooKeeper].map(({ port }) => `127.0.0.1:${port}`);
       await using registry = await connectZooKeeper({ servers, ttlMs: 60_000, logger: false });
@@ -196,7 +199,7 @@ describeRegistry({
     it.each([
       ['nobody', {}],
       ['mistyped', { user: 'shop', password: 'rihgt' }],
-    ])('closes new base paths to others: %s', async (root, login) => {
+    ])('a registry on ZooKeeper closes new base paths to others: %s', async (root, login) => {
       await using shop = await logIn(root, 'shop', 'right');
       await using stranger = await connectZooKeeper({ ...below(root), ttlMs: 10_000, ...login });
       await shop.register('web', { port: 1 });
@@ -207,7 +210,7 @@ describeRegistry({
       expect(shop.resolve('web')).toMatchObject([{ port: 1 }]);
     });
 
-    it('warns once of base paths that are open, and leaves them open', async () => {
+    it('a registry on ZooKeeper warns once of base paths that are open, and leaves them open', async () => {
       await using operator = await byHand();
       const readAndCreate = [{ permissions: 5, scheme: 'world', id: 'anyone' }];
       for (const path of ['/open', '/open/services', '/open/curator']) {
@@ -242,7 +245,7 @@ describeRegistry({
       expect(warn).toHaveBeenCalledOnce();
     });
 
-    it("admits two teams and no stranger after the manual's recipe", async () => {
+    it("a registry on ZooKeeper admits two teams and no stranger after the manual's recipe", async () => {
       await runRecipe('teams', {
         ADMIN_PASSWORD: 'zero',
         SHOP_PASSWORD: 'one',
@@ -271,7 +274,7 @@ describeRegistry({
       await expect(changed).rejects.toThrow('noAuth');
     });
 
-    it('hands a service over to a new password, and ends the access of the one before the last', async () => {
+    it('a registry on ZooKeeper hands a service over to a new password, and ends the access of the one before the last', async () => {
       const register = async (secret: string, more = {}) => {
         await using deployed = await logIn('renewed', 'shop', secret, more);
         return await deployed.register('web', { port: 2 }).then(
@@ -290,7 +293,7 @@ describeRegistry({
       await web.update({ port: 3 });
     });
 
-    it('needs only the least permissions, and does not open what an operator has closed', async () => {
+    it('a registry on ZooKeeper needs only the least permissions, and does not open what an operator has closed', async () => {
       await using operator = await byHand();
       const idOf = (user: string) =>
         `${user}:${createHash('sha1').update(`${user}:secret`).digest('base64')}`;
@@ -316,7 +319,7 @@ describeRegistry({
       }
     });
 
-    it('takes an instance out while a quota refuses its maintenance', async () => {
+    it('a registry on ZooKeeper takes an instance out while a quota refuses its maintenance', async () => {
       await using owner = await logIn('full', 'shop', 'one', { ttlMs: 4_000 });
       await using shell = await ZooKeeperShell.open(zooKeeper.port);
       const isListed = async () => (await shell.list('/full/services/web')).length > 0;
@@ -328,7 +331,7 @@ describeRegistry({
       await waitFor(isListed);
     });
 
-    it('reports a refused request, and uses the next server', async () => {
+    it('a registry on ZooKeeper reports a refused request, and uses the next server', async () => {
       const { a } = registries();
       const nobody = connectZooKeeper({ servers: '127.0.0.1:1', connectTimeoutMs: 300 });
       await expect(nobody).rejects.toMatchObject({ code: 'ERR_BACKEND_CONNECTION' });

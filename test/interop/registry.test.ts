@@ -72,7 +72,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     }
   });
 
-  it('let the services of an owner that was killed vanish with it, and nothing of them return', async () => {
+  it('drop the services of a killed owner, and never bring them back', async () => {
     await using crew = new Crew();
     const { agents, folkmootNodes } = await startCluster(crew, peer);
     const [first, second, victim] = folkmootNodes;

@@ -85,12 +85,12 @@ describe('calls that the first release took', () => {
       logger: false,
     });
 
-  it('may get what a signal handler is given', async () => {
+  it('still accept the name of a signal as their argument', async () => {
     await using node = await start();
     await expect(node.leave('SIGINT' as never)).resolves.toEqual({ complete: true });
   });
 
-  it('may get an object that has further properties', async () => {
+  it('still accept an object with further properties', async () => {
     await using node = await start();
     const context = { requestId: 7, signal: new AbortController().signal } as never;
     await node.join([`127.0.0.1:${node.address.port}`], context);

@@ -110,7 +110,7 @@ describe.skipIf(record?.status !== 'ready')(
       },
     );
 
-    it('reads the records of a later version, and wrote records that the current version reads', async () => {
+    it('decodes the service records of either version, also with unknown later fields', async () => {
       const old = await load('build/wire/service-record.js');
       const instance = recordOf('api', {
         id: 'api-1',

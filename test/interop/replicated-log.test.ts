@@ -98,18 +98,21 @@ describe.concurrent('the replicated log', () => {
     expect((await write).status).toBe(503);
   });
 
-  it.skipIf(etcdPeer?.status !== 'ready')('does so on etcd, with one line changed', async () => {
-    await using etcd = await EtcdServer.start();
-    const url = `https://127.0.0.1:${etcd.port}`;
-    const options = { url, ...etcdLogin, tls: { ca: certificates.ca } };
-    await using registry = await connectEtcd(options);
-    const line = /On etcd instead: (?<call>.*connectEtcd)\(/.exec(source)?.groups?.['call'];
-    const changed = source.replace(
-      /^const registry = .*$/m,
-      () => `const registry = ${line}(${JSON.stringify(options)});`,
-    );
-    await expectReplaced(registry, 'etcd.mjs', changed, {});
-  });
+  it.skipIf(etcdPeer?.status !== 'ready')(
+    'also survives the replacement of all servers on etcd, with one line changed',
+    async () => {
+      await using etcd = await EtcdServer.start();
+      const url = `https://127.0.0.1:${etcd.port}`;
+      const options = { url, ...etcdLogin, tls: { ca: certificates.ca } };
+      await using registry = await connectEtcd(options);
+      const line = /On etcd instead: (?<call>.*connectEtcd)\(/.exec(source)?.groups?.['call'];
+      const changed = source.replace(
+        /^const registry = .*$/m,
+        () => `const registry = ${line}(${JSON.stringify(options)});`,
+      );
+      await expectReplaced(registry, 'etcd.mjs', changed, {});
+    },
+  );
 });
 
 async function expectReplaced(registry: Registry, file: string, code: string, env: object) {

@@ -183,7 +183,7 @@ describeWithPeers('Folkmoot’s client', (peer) => {
     await expect(client.installKey('not base64')).rejects.toThrow('base64');
   });
 
-  it('shows its auth key to a Go agent, which refuses others', async () => {
+  it('authenticates at a Go agent, which refuses a wrong key', async () => {
     await using crew = new Crew();
     const a = await start(crew, { name: 'a', config: { rpc_auth: 'sekret' } });
     const client = await connectTo(crew, a, 'sekret');

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 
 it.skipIf(!hasPeer).concurrent(
-  'members that get the processor in bursts are failed by nobody',
+  'members that get CPU time only in bursts cause no false failure of a healthy member',
   async () => {
     const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'folkmoot' };
     const { ok, lines } = await starvation.run({ ...starvation.options, ...small });
@@ -28,7 +28,7 @@ it.skipIf(!hasPeer).concurrent(
 );
 
 it.skipIf(!hasPeer).concurrent(
-  'a network that loses, doubles and reorders packets costs nobody his place, and doubles no event',
+  'lost, duplicated and reordered packets remove no member, and duplicate no event',
   async () => {
     const small = { nodes: 4, seconds: 8, weathers: '0.1/0.2/100', kinds: 'mixed' };
     const { ok, lines } = await network.run({ ...network.options, ...small });
@@ -54,7 +54,7 @@ it.skipIf(!hasPeer).concurrent(
 );
 
 it.skipIf(!hasPeer || !hasNamespaces).concurrent(
-  'all see all after each break of the network',
+  'all members see each other again after each network partition',
   async () => {
     const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };
     const { ok, lines } = await partitions.run({ ...partitions.options, ...small });
