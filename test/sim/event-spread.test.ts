@@ -55,7 +55,7 @@ const quantile = (sorted: readonly number[], share: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Infinity;
 
 describe('an event in a quiet cluster', () => {
-  it('is everywhere within some hops, for as many transmissions and bytes as by intervals alone', () => {
+  it('reaches all nodes within a few hops, at the same cost as periodic gossip alone', () => {
     const nodes = 30;
     const transmissionsEach = retransmitLimit(profiles.lan.retransmitMult, nodes);
     for (const seed of seeds) {
@@ -71,7 +71,7 @@ describe('an event in a quiet cluster', () => {
     }
   });
 
-  it('is never worse off under loss', () => {
+  it('arrives sooner and more reliably under packet loss than with periodic gossip alone', () => {
     const lossy = (seed: number, gossipAtOnce: boolean): Spread => {
       const sim = settled(seed, 30, gossipAtOnce);
       sim.faults.network({ lossRate: 0.3 });

@@ -26,7 +26,7 @@ describe('a pause', () => {
     }
   });
 
-  it('over and over hurts nobody else', () => {
+  it('that recurs six times makes no member fail', () => {
     const again: Operation[] = Array.from({ length: 6 }, () => [
       { kind: 'pause', node: 'n5', forMs: 2_500 } as const,
       { kind: 'run', forMs: 5_000 } as const,
@@ -124,7 +124,7 @@ describe('a cut', () => {
     ).toSurvive();
   });
 
-  it('of all that a node hears lets it accuse everybody, and healing mends that', () => {
+  it('of all that a node receives makes it accuse everybody, and the cluster recovers after healing', () => {
     expect(
       story('deaf', [
         ...boot(6),
@@ -149,7 +149,7 @@ describe('a cut', () => {
     ).toSurvive();
   });
 
-  it('with changes on both sides heals with all of them', () => {
+  it('with changes on both sides loses none of them when it heals', () => {
     expect(
       story('split brain with news', [
         ...boot(8),

@@ -39,7 +39,7 @@ describe('events in a row', () => {
     expect(load(400, 3)).toEqual({ taken: 1_200, errors: [], undelivered: 0 });
   });
 
-  it('are refused where they come too fast, and not lost on the way', () => {
+  it('are refused at the call if they come too fast, and never lost on the way', () => {
     const { taken, errors, undelivered } = load(6_000, 1);
     expect(taken).toBeGreaterThan(1_000);
     expect(errors.length).toBeGreaterThan(0);

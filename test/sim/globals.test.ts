@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { Deferred } from '../../src/model/deferred.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
-it('gives the test its globals back after each wait, and lets it switch fake timers', async () => {
+it('the simulator gives the test its globals back after each wait, and lets it switch fake timers', async () => {
   const before = [setTimeout, Date, Math.random];
   const cluster = await startCluster({ nodes: 2 }, () => undefined);
   expect([setTimeout, Date, Math.random]).toEqual(before);
@@ -17,7 +17,7 @@ it('gives the test its globals back after each wait, and lets it switch fake tim
   expect([setTimeout, Date, Math.random]).toEqual(before);
 });
 
-it('keeps a server in virtual time if the test wakes it between two waits', async () => {
+it('the simulator keeps a server in virtual time if the test wakes it between two waits', async () => {
   const [gate, woken, rung] = [new Deferred(), new Deferred(), new Deferred()];
   const cluster = await startCluster({ nodes: 1 }, () => {
     void gate.promise.then(() => {

@@ -11,11 +11,11 @@ function run(...args: string[]) {
   return spawnSync(process.execPath, [example, ...args], { encoding: 'utf8' });
 }
 
-it('holds for the leader election that is right', () => {
+it('the example’s property holds for the correct leader election', () => {
   expect(run()).toMatchObject({ status: 0, stdout: expect.stringMatching(/^One leader after/) });
 });
 
-it('reports the minimal schedule that reveals the planted fault', () => {
+it('the example’s property reports the minimal schedule that reveals the planted fault', () => {
   const { status, stderr } = run('--fault');
   expect(status).toBe(1);
   expect(stderr).toMatch(/seed: -?\d+, path: "/);

@@ -12,7 +12,7 @@ import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { valuesIn } from '../support/metric-lines.ts';
 
-it('they stay listed, count no more, and are as before when the member returns', async () => {
+it('the instances of a long-gone member stay listed but count no more, until the member returns', async () => {
   const cluster = await startCluster({ nodes: 3 }, async (node) => {
     const own = await createRegistry(node, { zone: 'a' });
     for (const service of ['web', node.name]) await own.register({ service, port: 80 });
@@ -59,7 +59,7 @@ it('they stay listed, count no more, and are as before when the member returns',
   expect(await read()).toEqual(before);
 });
 
-it('they are the last resort, after the instances that have just failed', async () => {
+it('the instances of a long-gone member are the last resort, after the instances that have just failed', async () => {
   const cluster = await startCluster({ nodes: 4 }, async (node) => {
     const own = await createRegistry(node);
     if (node.name !== 'n1') await own.register({ service: 'web', port: 80 });

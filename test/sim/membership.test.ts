@@ -36,7 +36,7 @@ describe('a cluster', () => {
     });
   });
 
-  it('forms out of nodes that joined different ones', () => {
+  it('forms when its nodes join through different members', () => {
     expect(
       story('a chain', [
         { kind: 'start', id: 'a' },
@@ -50,7 +50,7 @@ describe('a cluster', () => {
     ).toSurvive();
   });
 
-  it('becomes one when two join, one node for all', () => {
+  it('merges with another when one of its nodes joins that cluster', () => {
     expect(
       story('two clusters', [
         { kind: 'start', id: 'a1' },
@@ -65,7 +65,7 @@ describe('a cluster', () => {
   });
 
   // Go: TestMemberlist_delegateMeta_Update
-  it('takes changed tags everywhere', () => {
+  it('spreads changed tags to all members', () => {
     const reports = tell(
       story('tags', [
         ...boot(10),
@@ -121,7 +121,7 @@ describe('a crash', () => {
     ).toSurvive();
   });
 
-  it('of a node that leaves no peer behind to join is mended by those who remember it', () => {
+  it('is undone by a restart without seeds, because the other members reconnect', () => {
     expect(
       story('restart without a join', [
         ...boot(5),
@@ -161,7 +161,7 @@ describe('a leave', () => {
     ).toSurvive();
   });
 
-  it('gets through a network that loses a third', () => {
+  it('reaches all members despite 30 % packet loss', () => {
     expect(
       story('leave under loss', [
         ...boot(10),
@@ -189,7 +189,7 @@ describe('a leave', () => {
     ).toSurvive();
   });
 
-  it('of all but one leaves one', () => {
+  it('of all other members leaves a cluster of one', () => {
     expect(
       story('lights out', [
         ...boot(6),
@@ -258,7 +258,7 @@ describe('a name', () => {
   });
 
   // Go: TestSerf_NameResolution
-  it('that two clusters bring along is settled by a vote: the minority goes', () => {
+  it('that exists in two merging clusters is settled by a vote, and the loser shuts down', () => {
     expect(
       story('name conflict', [
         ...boot(6),
@@ -275,7 +275,7 @@ describe('a name', () => {
   });
 });
 
-it('lets a user write a test without a scenario', () => {
+it('the simulator lets a user write a test without a scenario', () => {
   const sim = createSimulation({ seed: 5, nodes: 5 });
   sim.runUntilConverged();
   const seen: string[] = [];

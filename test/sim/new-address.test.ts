@@ -67,7 +67,7 @@ describe('a member that lives', () => {
     expect(simulation.node('n2').isUp).toBe(true);
   });
 
-  it('keeps its name though all had it for dead when another one claimed it', () => {
+  it('keeps its name although all listed it as failed when another node claimed the name', () => {
     const simulation = settled(10, 6);
     // Long enough to be failed, and back before it can have heard of that.
     simulation.faults.pause('n2', 30_000);

@@ -37,7 +37,7 @@ async function reviewedAmong(count: number): Promise<number> {
   return reviews * count;
 }
 
-it('reviews about as many partitions for a move among 4,096 as among 1,024, and the others hear of it', async () => {
+it('a move costs about as many reviews among 4,096 partitions as among 1,024, and reaches the other servers', async () => {
   const few = await reviewedAmong(1_024);
   expect(await reviewedAmong(4_096)).toBeLessThan(2 * few);
 });

@@ -81,7 +81,7 @@ describe('the death of a process', () => {
     simulation.runUntilConverged({ withinMs: 3_000 });
   });
 
-  it('is left to suspicion without tethers, and when its machine dies too', () => {
+  it('is detected only by suspicion without tethers, or if its machine dies too', () => {
     const without = settled({ nodes: 30, seed: 6, limits: { tethers: false } });
     expect(delaysOf(without, 'n7', () => without.crash('n7'))[0]).toBeGreaterThan(suspicionMsMin);
     const simulation = settled({ nodes: 30, seed: 6 });
@@ -151,7 +151,7 @@ describe('a process that lives', () => {
     expect(ok, lines.join('\n')).toBe(true);
   });
 
-  it('is dialled by few, and dials seldom, while the cluster grows', () => {
+  it('gets and opens few tether connections while the cluster grows', () => {
     const grown = (tethers: boolean): Simulation => {
       const simulation = createSimulation({
         nodes: 1,

@@ -49,7 +49,7 @@ function follow({ nodes, steps }: Schedule): { runningMin: number } {
 }
 
 describe('generated schedules', () => {
-  it('make sense, whatever the constraints', () => {
+  it('contain only possible steps, and obey their constraints', () => {
     const kinds = new Set<string>();
     fc.assert(
       fc.property(schedules({ actions: ['write'], runningMin: 2, faultsMax: 20 }), (schedule) => {
@@ -78,7 +78,7 @@ describe('generated schedules', () => {
     expect(() => Schedule.parse('3 servers; n1 explodes')).toThrow(/n1 explodes/);
   });
 
-  it('shrink to what it takes, in words', async () => {
+  it('shrink to a minimal failing schedule, which can be printed and replayed', async () => {
     /** Deliberately faulty code: it keeps a member as failed even after the member returns. */
     const code = (node: FolkmootNode): readonly string[] => {
       const gone: string[] = [];

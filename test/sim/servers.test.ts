@@ -216,7 +216,7 @@ describe('a test of simulated servers', () => {
     await expect(cluster.run(60_000)).rejects.toThrow(/the code of n2 threw[^]*simulation: 9/);
   });
 
-  it('reports what takes too long', async () => {
+  it('reports a wait that times out', async () => {
     const never = new Promise(() => undefined);
     const start = startCluster({ nodes: 2 }, () => never);
     await expect(start).rejects.toThrow('after 60000 virtual ms the code of n1 has not returned');
@@ -225,7 +225,7 @@ describe('a test of simulated servers', () => {
     await expect(until).rejects.toThrow('a miracle did not come within 500 virtual ms');
   });
 
-  it('may have several servers do something at once', async () => {
+  it('can run calls on several servers concurrently', async () => {
     const cluster = await startCluster({ nodes: 3 }, () => null);
     const done = await Promise.all([
       cluster.call('n1', () => sleep(3_000, 'one')),
@@ -235,7 +235,7 @@ describe('a test of simulated servers', () => {
     expect(done).toEqual(['one', 'two', undefined]);
   });
 
-  it('can say what must hold at every moment', async () => {
+  it('can check an invariant at every step', async () => {
     const cluster = await startCluster({ nodes: 3 }, (node) => node);
     let most = 0;
     cluster.always(() => {

@@ -6,7 +6,7 @@ import { startCluster } from '../../src/testing/index.ts';
 
 const distant = { delay: { kind: 'uniform', minMs: 140, maxMs: 160 } } as const;
 
-it('nobody is accused, because the tethers have measured the distance', async () => {
+it('a restart of sidecar proxies gets nobody accused, because the tethers have measured the round trips', async () => {
   const statuses = new Set<string>();
   const node = { profile: { probeIntervalMs: 3_600_000 } };
   const cluster = await startCluster({ nodes: 5, node, network: distant }, ({ members$ }) => {

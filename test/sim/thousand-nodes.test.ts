@@ -30,7 +30,7 @@ describe(`${nodes} nodes`, { timeout: 1_200_000 }, () => {
     report('converged', sim.runUntilConverged({ withinMs: 60_000, everyMs }));
   });
 
-  it('know of a change of services within what the formula predicts, in a crowd', () => {
+  it('learn of a change of services within the predicted time, while members come and go', () => {
     // Gossip about members has its own queue, and does not hold this up (memberlist #299).
     comeAndGo(sim, 5_000);
     sim.run(500);
@@ -40,7 +40,7 @@ describe(`${nodes} nodes`, { timeout: 1_200_000 }, () => {
     sim.checkAll();
   });
 
-  it('lose ten, bear 30 % loss and a partition', () => {
+  it('converge after ten crashes, 30 % packet loss and a partition', () => {
     const crashed = Array.from({ length: 10 }, (_, index) => `n${100 * index + 50}`);
     for (const id of crashed) sim.crash(id);
     report('10 crashes seen by all', sim.runUntilConverged({ withinMs: 120_000, everyMs }));

@@ -30,13 +30,13 @@ async function delivered(sizes: readonly number[], options: Options) {
 
 const small = Array.from({ length: 20 }, (_, index) => 110 + index);
 
-it('delivers a stream of small events, with a key and a label', async () => {
+it('over a tunnel, a node delivers a stream of small events, with a key and a label', async () => {
   const node = { encryptKey: Buffer.alloc(32, 1).toString('base64'), label: 'production' };
   expect(await delivered(small, { network: tunnel, node })).toBe(1);
 });
 
 it.each([true, false])(
-  'sends an event that is larger than a batch (gossipAtOnce: %s)',
+  'over a tunnel, a node sends an event that is larger than a batch (gossipAtOnce: %s)',
   async (gossipAtOnce) => {
     const node = { limits: { userEventBytesMax: 1_400, gossipAtOnce } };
     const sizes = [1, 1_300, 1];
@@ -46,13 +46,13 @@ it.each([true, false])(
   },
 );
 
-it('sends such an event with a probe if there are no gossip rounds', async () => {
+it('a node sends an event that is larger than a batch with a probe if there are no gossip rounds', async () => {
   const profile = { pushPullIntervalMs: 0, gossipNodes: 0, probeIntervalMs: 500 };
   const node = { limits: { userEventBytesMax: 1_400 }, profile };
   expect(await delivered([1_200], { nodes: 2, node })).toBe(1);
 });
 
-it('lets batches follow a packetBytesMax that is lower or higher than the default', async () => {
+it('batches follow a packetBytesMax that is lower or higher than the default', async () => {
   const narrow = {
     network: { datagramBytesMax: 1_105 },
     node: { limits: { packetBytesMax: 1_100 } },

@@ -19,15 +19,18 @@ describe('the death of a process', () => {
       { profile, nodes: 30, ageMs: 500 },
       { profile, nodes: 30, ageMs: 1_500 },
     ]),
-  )('is known to $nodes that met $ageMs ms ago ($profile)', ({ profile, nodes, ageMs }) => {
-    for (const seed of seeds) {
-      const simulation = met({ profile, nodes, seed }, ageMs);
-      simulation.crash('n3');
-      simulation.runUntilConverged(soon);
-    }
-  });
+  )(
+    'is soon known to $nodes nodes that met $ageMs ms ago ($profile)',
+    ({ profile, nodes, ageMs }) => {
+      for (const seed of seeds) {
+        const simulation = met({ profile, nodes, seed }, ageMs);
+        simulation.crash('n3');
+        simulation.runUntilConverged(soon);
+      }
+    },
+  );
 
-  it.each([50, 300])('is known while somebody comes every %i ms', (everyMs) => {
+  it.each([50, 300])('is detected while a new member joins every %i ms', (everyMs) => {
     for (const seed of seeds) {
       const simulation = createSimulation({ nodes: 1, seed, checks: 'sampled' });
       simulation.startMany(4_000 / everyMs, { everyMs });
@@ -43,7 +46,7 @@ describe('the death of a process', () => {
 
 describe('a process that is started again under its name and address', () => {
   it.each(profiles.flatMap((profile) => [5, 10].map((nodes) => ({ profile, nodes }))))(
-    'is alive for all of $nodes, who all had it for dead ($profile)',
+    'is alive again for all $nodes nodes, which had listed it as failed ($profile)',
     ({ profile, nodes }) => {
       for (const seed of seeds) {
         const simulation = met({ profile, nodes, seed }, 1_500);
@@ -72,7 +75,7 @@ describe('a process that is started again under its name and address', () => {
   });
 });
 
-it('has each node dial four times while it boots, two of them to move to its neighbours', () => {
+it('each node of a starting cluster dials at most four tethers on average, and ends with four', () => {
   const nodes = 200;
   let dials = 0;
   class CountingEngine extends Engine {
