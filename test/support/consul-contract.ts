@@ -123,24 +123,27 @@ export function sharedConsulTests(
     },
   );
 
-  it.concurrent('takes ids that no path could have, and refuses such a name at once', async () => {
-    const { b } = registries();
-    await using owner = await connect({ name: '/odd', ttlMs: 1_000 });
-    const checks = [{ name: 'http://x/../up', ttlMs: 600_000 }];
-    const web = await owner.register({
-      service: 'odd',
-      id: 'http://10.0.0.5:80/',
-      port: 80,
-      checks,
-    });
-    await web.report('http://x/../up', 'passing');
-    expect(await resolved(b, 'odd', 1)).toMatchObject([
-      { node: '/odd', id: 'http://10.0.0.5:80/' },
-    ]);
-    await web.deregister();
-    await resolved(b, 'odd', 0, { healthy: false });
-    await expect(owner.register({ service: 'a//b', port: 1 })).rejects.toThrow("without '//'");
-  });
+  it.concurrent(
+    'accepts ids that are not valid in a URL path, and refuses such a service name at once',
+    async () => {
+      const { b } = registries();
+      await using owner = await connect({ name: '/odd', ttlMs: 1_000 });
+      const checks = [{ name: 'http://x/../up', ttlMs: 600_000 }];
+      const web = await owner.register({
+        service: 'odd',
+        id: 'http://10.0.0.5:80/',
+        port: 80,
+        checks,
+      });
+      await web.report('http://x/../up', 'passing');
+      expect(await resolved(b, 'odd', 1)).toMatchObject([
+        { node: '/odd', id: 'http://10.0.0.5:80/' },
+      ]);
+      await web.deregister();
+      await resolved(b, 'odd', 0, { healthy: false });
+      await expect(owner.register({ service: 'a//b', port: 1 })).rejects.toThrow("without '//'");
+    },
+  );
 
   it('shows eight processes every kind of change among more services than connections', async () => {
     const names = Array.from({ length: 32 }, (_, index) => `quiet-${index}`);
