@@ -16,6 +16,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { guaranteesOf } from './guarantees.mjs';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
 
@@ -208,7 +209,7 @@ function finish(results) {
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
   writeFileSync(join(reports, 'times.tsv'), timesOf(all('files')));
-  if (named.join() === 'property') showGuarantees(all('passes'));
+  if (named.join() === 'property') showGuarantees(all('passes'), total.failures);
   console.log();
   for (const name of all('skips')) console.log(`Skipped: ${name}`);
   for (const result of results)
@@ -226,16 +227,8 @@ function timesOf(files) {
     .join('');
 }
 
-/** The titles of the properties that passed are the list of what Folkmoot guarantees. */
-function showGuarantees(passes) {
-  console.log('\nThese guarantees held:');
-  for (const file of new Set(
-    passes.map((pass) => pass.file).toSorted((a, b) => a.localeCompare(b)),
-  )) {
-    console.log(`\n${file.replace(/^test\/property\/|\.test\.ts$/g, '')}`);
-    for (const { title } of passes.filter((pass) => pass.file === file))
-      console.log(`  ✓ ${title}`);
-  }
+function showGuarantees(passes, failures) {
+  console.log(['\nThese guarantees held:', ...guaranteesOf(passes, failures)].join('\n'));
   console.log('\nFOLKMOOT_CASES=100 draws as many cases as CI does. The default is 10 (percent).');
 }
 

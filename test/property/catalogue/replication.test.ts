@@ -31,7 +31,7 @@ it('services replicate when members are reaped and come back', () => {
   fc.assert(replicates(anything, { limits }), { numRuns: cases(80) });
 });
 
-it('services replicate with tombstones that expire at once, and with tiny budgets', () => {
+it('services replicate even with a short tombstoneTimeoutMs and little bandwidth', () => {
   const registry = {
     tombstonesMax: 1,
     tombstoneTimeoutMs: 2_000,

@@ -38,7 +38,7 @@ function services(log: OwnerLog): Map<string, string> {
   return new Map(entries.map(({ id, body }) => [id, String(body)]));
 }
 
-it('older releases see a correct subset of large services, and newer ones see all', () => {
+it('releases before 0.3.0 see a correct subset of a member’s large services, and later ones see all', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       const [owner, reader, older] = [1, 2, 3].map(() => new OwnerLog('o', 1)) as [

@@ -58,7 +58,7 @@ class Engine {
   }
 }
 
-describe('after any requests and check results, the registrar', () => {
+describe('after any registrations and check results, a node', () => {
   it('has published the current services, and leaks nothing', async () => {
     await fc.assert(
       fc.asyncProperty(

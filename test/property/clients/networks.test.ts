@@ -24,7 +24,7 @@ const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].m
 const onAnyNetwork = (holds: (scene: Scene) => Promise<void>): Promise<void> =>
   fc.assert(fc.asyncProperty(scenes, holds), { numRuns: examples.length + cases(8), examples });
 
-it('no key moves, no request is sent twice, and no member is suspected', () =>
+it('on any healthy network, no key moves, no request is sent twice, and no member is suspected', () =>
   onAnyNetwork(async (scene) => {
     const { cluster, seen, send, ownerOf } = await startFleet(scene);
     const keys = Array.from({ length: 60 }, (_, index) => `user-${index}`);
@@ -44,7 +44,7 @@ it('no key moves, no request is sent twice, and no member is suspected', () =>
     expect(seen.accusations).toEqual([]);
   }));
 
-it('a burst of events reaches every member', () =>
+it('on any healthy network, a burst of events reaches every member', () =>
   onAnyNetwork(async (scene) => {
     const { cluster, seen } = await startFleet(scene);
     const payloads = Array.from({ length: 60 }, (_, index) => Buffer.alloc(100 + index));
@@ -55,7 +55,7 @@ it('a burst of events reaches every member', () =>
     expect(seen.events).toBe(payloads.length * cluster.names.length);
   }));
 
-it('short rejections make no member suspect, and move no running request', () =>
+it('a firewall that briefly rejects connections makes no member suspect, and moves no running request', () =>
   onAnyNetwork(async (scene) => {
     const { cluster, seen, send, ownerOf } = await startFleet(scene);
     const { read } = await cluster.call('caller', () => ({ read: send('GET', 'key', 30_000) }));
@@ -69,7 +69,7 @@ it('short rejections make no member suspect, and move no running request', () =>
     expect(seen.requests).toHaveLength(1);
   }));
 
-it('keys stay with their owners after a short rejection', () =>
+it('keys stay with their owners after a firewall has briefly rejected connections', () =>
   onAnyNetwork(async (scene) => {
     const { cluster, send, ownerOf } = await startFleet(scene);
     cluster.faults.reject(['caller'], 1_000);
@@ -117,7 +117,7 @@ it('when only the node dies, its server finishes the running requests', () =>
   }));
 
 it.each(libraries)(
-  'by default, a write of %s outlives its node behind a proxy without ICMP',
+  'behind a proxy without ICMP, a running write succeeds although its server’s node stops (%s)',
   async (library) => {
     const network = { ...lan, isProxied: true };
     const { cluster, send, ownerOf } = await startFleet({ seed: 1, network, library });
@@ -131,7 +131,7 @@ it.each(libraries)(
 );
 
 it.each(libraries)(
-  'by default, a read of %s leaves a vanished machine behind a proxy',
+  'behind a proxy, a running read moves to another instance when its machine vanishes (%s)',
   async (library) => {
     const network = { ...lan, isProxied: true };
     const { cluster, seen, send, ownerOf } = await startFleet({ seed: 1, network, library });
@@ -143,7 +143,7 @@ it.each(libraries)(
 );
 
 it.each(libraries)(
-  'behind a proxy without ICMP, a read of %s outlives its node if its copy fails',
+  'behind a proxy without ICMP, a running read succeeds although its server’s node stops and its retry fails (%s)',
   async (library) => {
     const network = { ...lan, isProxied: true };
     const { cluster, send, ownerOf } = await startFleet({ seed: 1, network, library });
@@ -164,7 +164,7 @@ it.each(libraries)(
   },
 );
 
-it('the last attempt of node:http waits if the others have timed out too', async () => {
+it('if no instance can be reached for 10 s, a node:http request waits and then succeeds', async () => {
   const { cluster, send } = await startFleet({ seed: 1, network: lan, library: 'node:http' });
   cluster.faults.partition(['caller'], ['a', 'b', 'c', 'd'], { protocol: 'tcp' });
   const { write } = await cluster.call('caller', () => ({ write: send('POST', 'key', 0) }));
@@ -190,7 +190,7 @@ it('a graceful stop loses no write, and is not taken for a failure', () =>
     expect(seen.accusations).toEqual([]);
   }));
 
-it('a hang-up from before the machine vanished does not delay the end of a write', async () => {
+it('a write to a vanished machine ends soon after its member fails, even if an earlier probe reached it', async () => {
   const { cluster, send, ownerOf } = await startFleet({ seed: 1, network: lan, library: 'undici' });
   const owner = ownerOf('key');
   // Without UDP, the first ack is late, so the client probes the machine while its node still runs.

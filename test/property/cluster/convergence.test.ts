@@ -14,7 +14,7 @@ const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
     settle(cluster);
   });
 
-it('all nodes agree on the members after any faults, and no step breaks an invariant', () => {
+it('all nodes agree on the members after any faults', () => {
   fc.assert(converges(anything), { numRuns: cases(60) });
 });
 

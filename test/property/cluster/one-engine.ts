@@ -193,7 +193,6 @@ export function newEngine(changes: Partial<EngineOptions> = {}): Engine {
     ...profiles.lan,
     ...defaultLimits,
     packetOverheadBytes: 0,
-    actsAtOnce: true,
     name: self,
     advertise: { ip: selfIp, port: 7946 },
     tags: new Map(),

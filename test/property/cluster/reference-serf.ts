@@ -100,8 +100,8 @@ export class ReferenceSerf {
     this.#witness(time);
     const member = this.members.get(name);
     if (member === undefined) return this.#remember(name, 'leave', time);
-    // Somebody says that we leave, and we do not: say that we are here, later than that. Serf leaves it
-    // at that if both were said at the same time, and whoever heard of the leave first stays with it.
+    // The node refutes a false leave intent with a later join intent. Serf does not if the times are equal, so the
+    // members that heard the leave first keep it.
     if (name === this.self && time >= member.time) return this.joinIntent(name, this.clock);
     if (time <= member.time) return undefined;
     member.time = time;
@@ -133,13 +133,13 @@ export class ReferenceSerf {
     }
     for (const [name, time] of serf.statusTimes) {
       if (serf.left.includes(name)) continue;
-      if (name === this.self) this.#sayThatWeAreHere(time);
+      if (name === this.self) this.#refuteUnknownTime(time);
       else this.joinIntent(name, time);
     }
   }
 
-  /** Only in Folkmoot: a time that others have of us and we have not may be that of a leave intent. */
-  #sayThatWeAreHere(time: number): void {
+  /** Only in Folkmoot: the node refutes an unknown status time of its own, which may come from a leave intent. */
+  #refuteUnknownTime(time: number): void {
     this.#witness(time);
     const own = this.members.get(this.self);
     if (own !== undefined && time > own.time) this.joinIntent(this.self, this.clock);

@@ -1,4 +1,4 @@
-/** One engine against a reference of Serf's rules: whatever comes, in whatever order, both end the same. */
+/** With Serf's plain rules, the engine agrees with a model of Serf after any messages in any order. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -95,10 +95,10 @@ function referred({ nodes, members }: ReferenceSerf) {
     .sort();
 }
 
-it('a node reaches the same state as Serf’s rules, for any messages in any order', () => {
+it('apart from the safeguards that Folkmoot adds, any messages in any order give the same members as in Serf', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
-      const engine = newEngine();
+      const engine = newEngine({ actsAtOnce: true });
       const reference = new ReferenceSerf(self, selfIp);
       engine.step({ kind: 'start' }, startedAt);
       const claims = new Set<string>();
@@ -118,7 +118,7 @@ it('a node reaches the same state as Serf’s rules, for any messages in any ord
   );
 });
 
-it('a node’s member list follows from its facts after every step', () => {
+it('the facts that a node reports add up to its member list after every message', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine();

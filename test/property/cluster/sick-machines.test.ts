@@ -10,7 +10,7 @@ it.each([
   { profile: 'lan', numRuns: 30 },
   { profile: 'local', numRuns: 10 },
 ] as const)(
-  'sick machines never cause a healthy member to be reported as failed, with the profile $profile',
+  'while fewer than a third of the machines are sick, no healthy member reports another as failed ($profile)',
   ({ profile, numRuns }) => {
     let sickFailures = 0;
     fc.assert(

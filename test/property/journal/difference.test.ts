@@ -1,4 +1,4 @@
-/** A checkpoint after a gap is told as facts that lead to it, for any two views that can follow. */
+/** The facts that are derived from a checkpoint turn any earlier view into that checkpoint. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -19,8 +19,8 @@ const gaps = fc.tuple(histories, histories).map(([before, missed]) => {
   return { known, now: [...walk.members.values()], at: walk.now };
 });
 
-describe('the facts that a node derives from a checkpoint', () => {
-  it('turn the known members into those of the checkpoint, field by field', () => {
+describe('the facts with which a blocked main thread catches up', () => {
+  it('turn the known members into the current ones, field by field', () => {
     fc.assert(
       fc.property(gaps, ({ known, now, at }) => {
         const folded: Members = new Map(known);

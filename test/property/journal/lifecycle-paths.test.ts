@@ -29,7 +29,7 @@ const lives = histories.map((history) =>
   history.filter(({ event }) => event.type !== 'prune').map((one) => ({ ...one, name })),
 );
 
-it('each stream shows the transitions of a member, and nothing between them', async () => {
+it('every stream shows only the changes of status that lifecycleMachine allows', async () => {
   await fc.assert(
     fc.asyncProperty(lives, async (life) => {
       const view = new MemberView();

@@ -1,4 +1,4 @@
-/** Whatever is heard of a member, in whatever order, the lifecycle machine is where the engine is. */
+/** After any messages in any order, the lifecycle machine agrees with an engine that follows Serf's plain rules. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -145,7 +145,7 @@ function take(twins: Twins, each: Step): void {
 }
 
 it(
-  'lifecycleMachine agrees with the engine after every step, on every transition of its diagram',
+  'apart from the safeguards that Folkmoot adds to Serf, lifecycleMachine has the status that a node lists',
   () => {
     const taken = new Set<string>();
     const arrow = (from: string, to: string, event: string): string => `${from} > ${to} : ${event}`;

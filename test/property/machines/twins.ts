@@ -47,7 +47,7 @@ export class Twins {
 
   /** `onChange` hears of each change of a machine's state. */
   constructor(timeouts: Timeouts, onChange: (from: string, to: string, event: string) => void) {
-    this.#engine = newEngine({ ...timeouts, reapIntervalMs });
+    this.#engine = newEngine({ ...timeouts, reapIntervalMs, actsAtOnce: true });
     this.#timeouts = timeouts;
     this.#onChange = onChange;
     this.#engine.step({ kind: 'start' }, this.#now);

@@ -13,7 +13,7 @@ import type { Members } from '../../../src/model/evolve.ts';
 import type { Cause, Fact, NodeDescription, NodeFact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
-import { memberEvents, nodeEvents } from './events.ts';
+import { memberEvents, nodeEvents } from '../../unit/machines/events.ts';
 
 /** Something heard about a node, after `afterMs`. `role` is the tag that a claim of life carries. */
 export interface Stimulus {

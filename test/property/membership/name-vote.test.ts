@@ -7,8 +7,8 @@ import type { Address } from '../../../src/model/address.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/cases.ts';
-import { addressOf, alive, crowd, queryOf, tagsOf } from './messages.ts';
-import { Scene } from './scene.ts';
+import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';
+import { Scene } from '../../unit/core/scene.ts';
 
 const [own, rival] = [addressOf('a'), addressOf('r')];
 
@@ -33,7 +33,7 @@ const ballot = fc.oneof(
 
 const votesOf = (scene: Scene) => new Map(scene.sent('query').map((query) => [query.id, query]));
 
-it('a node keeps its name if it gets a majority of the votes, or nobody votes', () => {
+it('if two processes use one name, a node keeps it only with a majority of the votes, or if nobody votes', () => {
   const elections = fc.array(fc.array(ballot, { maxLength: 4 }), { minLength: 1, maxLength: 2 });
   const property = fc.property(elections, (story) => {
     const scene = new Scene().meet(...crowd(4));
@@ -66,50 +66,4 @@ it('a node keeps its name if it gets a majority of the votes, or nobody votes', 
     }
   });
   fc.assert(property, { numRuns: cases(1_000) });
-});
-
-const disputes = fc.record({
-  mode: fc.constantFrom('answers', 'answers', 'silent', 'refuses'),
-  nameConflictResolution: fc.constantFrom(true, true, false),
-  leaves: fc.constantFrom(false, false, true),
-  actsAtOnce: fc.constantFrom(false, false, true),
-});
-
-it('a running node reports a rival that answers, and calls a vote only if votes are on', () => {
-  const property = fc.property(disputes, ({ mode, leaves, ...options }) => {
-    const scene = new Scene(options).meet('b');
-    scene.host('a', mode, rival);
-    scene.hear(alive('a', { address: rival }));
-    if (leaves) scene.command({ kind: 'leave' });
-    scene.advance(1_000);
-    const isDisputed = options.actsAtOnce || (mode === 'answers' && !leaves);
-    expect(scene.notes('uses the name of this node')).toHaveLength(Number(isDisputed));
-    expect(votesOf(scene).size).toBe(Number(isDisputed && options.nameConflictResolution));
-  });
-  fc.assert(property, { numRuns: cases(1_000) });
-});
-
-it('a member votes for the address that it lists, and not on its own name', () => {
-  const standings = fc.constantFrom('alive', 'leaving', 'left', 'failed', 'pruned', 'new', 'own');
-  const property = fc.property(standings, (standing) => {
-    const scene = new Scene();
-    if (standing !== 'new') scene.hear(alive('x', { role: 'web' }));
-    if (standing === 'pruned') {
-      scene.make('x', 'failed');
-      scene.command({ kind: 'force-leave', name: 'x', prune: true });
-    } else if (standing !== 'new' && standing !== 'own') scene.make('x', standing);
-    const payload = codec.encodeText(standing === 'own' ? 'a' : 'x');
-    scene.hear(queryOf({ name: '_serf_conflict', payload }));
-    const votes = scene
-      .sent('query-response', addressOf('w'))
-      .map((response) => codec.decodeSerf(response.payload ?? new Uint8Array(0)));
-    const status = ['alive', 'leaving', 'left', 'failed'].indexOf(standing) + 1;
-    const { ip, port } = addressOf('x');
-    const record = { name: 'x', address: ipToBytes(ip), port, tags: tagsOf('web'), status };
-    const vote = { value: { member: status > 0 ? record : null } };
-    expect(votes).toMatchObject(standing === 'own' ? [] : [vote]);
-    expect(scene.outputs('query')).toEqual([]);
-    expect(scene.notes('not answered')).toEqual([]);
-  });
-  fc.assert(property, { numRuns: cases(500) });
 });

@@ -2,13 +2,13 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { nodeNameLengthMax } from '../../../src/core/bounds.ts';
 import type { Command } from '../../../src/core/input.ts';
-import { runningQueriesMax } from '../../../src/core/messaging/queries.ts';
 import type { QueryFilter } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/cases.ts';
-import { alive, crowd, tagsOf } from '../membership/messages.ts';
-import { Scene, outcomeOf } from '../membership/scene.ts';
+import { alive, tagsOf } from '../../unit/core/scene-messages.ts';
+import { Scene } from '../../unit/core/scene.ts';
 
 type Asking = Extract<Command, { kind: 'query' }>;
 
@@ -70,7 +70,7 @@ it('a query ends when all have answered, on request or at its timeout, and tells
         kind: 'query-response',
         time: flaw === 'time' ? 2n ** 60n : Number(sent?.time),
         id: Number(sent?.id) + Number(flaw === 'id'),
-        from: flaw === 'name' ? from.repeat(1_025) : from,
+        from: flaw === 'name' ? from.repeat(nodeNameLengthMax + 1) : from,
         flags: Number(isAck),
         payload: payload ?? null,
       });
@@ -104,30 +104,4 @@ it('a query ends when all have answered, on request or at its timeout, and tells
     expect(scene.engine.stats().measures).toMatchObject(totals);
   });
   fc.assert(property, { numRuns: cases(1_500) });
-});
-
-it('a query takes no more answers than a cluster can have members', () => {
-  const property = fc.property(fc.integer({ min: 2, max: 5 }), (membersMax) => {
-    const scene = new Scene({ membersMax }).meet('b');
-    ask(scene);
-    scene.advance(200);
-    const { time = 0, id = 0 } = scene.sent('query')[0] ?? {};
-    for (const from of [...crowd(membersMax, 'x').map((name) => name.padEnd(1_024)), 'y'])
-      scene.hear({ kind: 'query-response', time, id, from, flags: 0, payload: null });
-    expect(scene.outputs('query-progress')).toHaveLength(membersMax);
-    expect(scene.drops).toEqual({ overload: 1 });
-  });
-  fc.assert(property, { numRuns: cases(50) });
-});
-
-it('a node refuses a query while too many are running, and takes one when another has ended', () => {
-  const property = fc.property(fc.nat(runningQueriesMax - 1), (ending) => {
-    const scene = new Scene();
-    const calls = Array.from({ length: runningQueriesMax }, () => ask(scene));
-    expect(calls.filter(({ result }) => result !== undefined)).toEqual([]);
-    expect(outcomeOf(ask(scene))).toBe('ERR_OVERLOAD');
-    scene.command({ kind: 'end-query', command: calls[ending]?.id ?? 0 });
-    expect(outcomeOf(ask(scene))).toBeUndefined();
-  });
-  fc.assert(property, { numRuns: cases(10) });
 });

@@ -1,56 +1,34 @@
-/** A burst of events waits while the gossip queue is congested. No accepted event is lost or overtaken. */
+/** However fast a node emits, it sends every event that it has accepted, with Lamport times in the order of the calls. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { eventsUnsentMax, eventsWaitingMax } from '../../../src/core/messaging/own-events.ts';
 import { cases } from '../../support/cases.ts';
-import { crowd, dead } from '../membership/messages.ts';
-import { Scene, outcomeOf } from '../membership/scene.ts';
+import { crowd } from '../../unit/core/scene-messages.ts';
+import { Scene, outcomeOf } from '../../unit/core/scene.ts';
 
-const bursts = fc.record({
-  count: fc.constantFrom(
-    eventsUnsentMax,
-    eventsUnsentMax + 1,
-    300,
-    eventsUnsentMax + eventsWaitingMax + 1,
-  ),
-  next: fc.constantFrom('gossips', 'leaves', 'is left alone'),
-  firstJoin: fc.constantFrom(0, 0, 200),
-});
-
-it('events wait in order while the queue is congested, and too many are refused', () => {
-  const property = fc.property(bursts, ({ count, next, firstJoin }) => {
-    const scene = new Scene({ gossipAtOnce: false }).meet('b').enter();
-    const calls = crowd(count).map((name, index) => {
-      // The events that have waited for the first join may exceed the limit, but not overtake others.
-      const isDuringFirstJoin = index < firstJoin || index === 250;
-      const event = {
-        name,
-        payload: new Uint8Array(0),
-        coalesce: false,
-        isSeeking: isDuringFirstJoin,
-      };
-      return scene.command({ kind: 'user-event', ...event });
-    });
-    const passed = Math.max(eventsUnsentMax, firstJoin);
-    const outcomes = (waiting: string | undefined) =>
-      calls.map((_, index) =>
-        index < passed ? 'ok' : index < passed + eventsWaitingMax ? waiting : 'ERR_OVERLOAD',
-      );
-    expect(calls.map(outcomeOf)).toEqual(outcomes(undefined));
-
-    if (next === 'leaves') scene.command({ kind: 'leave' });
-    if (next === 'is left alone') scene.hear(dead('b', 1, 'b'));
-    for (let round = 0; round < (next === 'gossips' ? 40 : 0); round += 1) {
-      scene.advance(200);
-      const sent = new Set(scene.sent('user-event').map(({ name }) => name));
-      const unsent = scene.outputs('user-event').length - sent.size;
-      expect(unsent).toBeLessThanOrEqual(round < 39 ? passed : 0);
-    }
-    scene.advance(10);
-    expect(calls.map(outcomeOf)).toEqual(outcomes(next === 'leaves' ? 'ERR_STATE' : 'ok'));
-    const accepted = crowd(count).slice(0, calls.filter((call) => outcomeOf(call) === 'ok').length);
-    expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(accepted);
+it('each event of a burst is either refused as overload, or sent with a Lamport time in the order of the calls', () => {
+  const bursts = fc.array(fc.record({ count: fc.nat(1_000), pauseMs: fc.nat(1_000) }), {
+    minLength: 1,
+    maxLength: 3,
   });
-  fc.assert(property, { numRuns: cases(400) });
+  const property = fc.property(bursts, (story) => {
+    const scene = new Scene().meet('b').enter();
+    const event = { kind: 'user-event', payload: new Uint8Array(0), coalesce: false } as const;
+    const emitted = story.flatMap(({ count, pauseMs }, index) => {
+      scene.advance(pauseMs);
+      return crowd(count, `e${index}-`).map((name) => ({
+        name,
+        call: scene.command({ ...event, name }),
+      }));
+    });
+    scene.advance(120_000);
+    const accepted = emitted.filter(({ call }) => outcomeOf(call) !== 'ERR_OVERLOAD');
+    expect(accepted[0]).toBe(emitted[0]);
+    expect(accepted.filter(({ call }) => outcomeOf(call) !== 'ok')).toEqual([]);
+    const sent = scene
+      .sent('user-event')
+      .toSorted((one, other) => Number(one.time) - Number(other.time));
+    expect([...new Set(sent.map(({ name }) => name))]).toEqual(accepted.map(({ name }) => name));
+  });
+  fc.assert(property, { numRuns: cases(50) });
 });

@@ -1,4 +1,4 @@
-/** Keys are changed under traffic: by the book nothing is lost, and no report says more than is so. */
+/** A key rotation that follows the manual loses no traffic, and no key operation reports a false success. */
 // @module-tag long
 
 import fc from 'fast-check';

@@ -2,12 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { openQueriesMax } from '../../../src/core/messaging/received-queries.ts';
 import { queryFlags } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/cases.ts';
-import { addressOf, alive, crowd, queryOf, tagsOf } from '../membership/messages.ts';
-import { Scene, outcomeOf } from '../membership/scene.ts';
+import { addressOf, alive, crowd, queryOf, tagsOf } from '../../unit/core/scene-messages.ts';
+import { Scene, outcomeOf } from '../../unit/core/scene.ts';
 
 const answer = codec.encodeText('0.5');
 const respond = (scene: Scene, query: number): string | undefined =>
@@ -27,7 +26,7 @@ const arrivals = fc.array(
   { minLength: 2, maxLength: 10 },
 );
 
-it('a recent query is delivered, acked and forwarded once, and none from before a restart', () => {
+it('a node delivers, acks and forwards a recent query once, and ignores those from before its restart', () => {
   const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (story, queryTime) => {
     const startClocks = { memberTime: 1, eventTime: 1, queryTime };
     const scene = new Scene({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
@@ -100,19 +99,6 @@ it('a query can be answered once, until its deadline', () => {
   fc.assert(property, { numRuns: cases(1_500) });
 });
 
-it('if too many queries wait for an answer, only the oldest are closed', () => {
-  const property = fc.property(fc.integer({ min: 1, max: 3 }), (excess) => {
-    const scene = new Scene();
-    for (let time = 1; time <= openQueriesMax + excess; time += 1) scene.hear(queryOf({ time }));
-    const outcomes = scene
-      .outputs('query')
-      .slice(0, excess + 1)
-      .map(({ query }) => respond(scene, query.id));
-    expect(outcomes).toEqual([...Array<string>(excess).fill('ERR_QUERY_CLOSED'), 'ok']);
-  });
-  fc.assert(property, { numRuns: cases(10) });
-});
-
 const relayings = fc.record({
   relayFactor: fc.nat(4),
   others: fc.array(fc.constantFrom('alive', 'alive', 'leaving', 'failed', 'old'), { maxLength: 4 }),
@@ -120,7 +106,7 @@ const relayings = fc.record({
   seed: fc.nat(),
 });
 
-it('copies of an answer go through so many other live members that can relay, if the cluster has that many', () => {
+it('relayFactor sends copies of an answer through that many live members, if the cluster has enough', () => {
   const property = fc.property(relayings, ({ relayFactor, others, isRoomy, seed }) => {
     const scene = new Scene(isRoomy ? {} : { queryResponseBytesMax: 60 }, seed);
     const names = crowd(others.length);
@@ -146,20 +132,4 @@ it('copies of an answer go through so many other live members that can relay, if
     }
   });
   fc.assert(property, { numRuns: cases(1_500) });
-});
-
-it('costly filters exhaust the budget of their own packet, and of no later one', () => {
-  const property = fc.property(fc.integer({ min: 15, max: 20 }), (count) => {
-    const scene = new Scene();
-    // Each filter selects every node, and costs about a tenth of the budget.
-    const costly = (id: number) => queryOf({ id, filters: [roleFilter(`|a{980}${id}`)] });
-    scene.hear(...Array.from({ length: count }, (_, id) => costly(id)));
-    const delivered = scene.outputs('query').length;
-    expect(delivered).toBeLessThan(count);
-    expect(scene.drops).toEqual({ 'too-large': count - delivered });
-    scene.advance(1);
-    scene.hear(costly(count));
-    expect(scene.outputs('query')).toHaveLength(delivered + 1);
-  });
-  fc.assert(property, { numRuns: cases(10) });
 });

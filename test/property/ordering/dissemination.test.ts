@@ -1,4 +1,4 @@
-/** What a node takes for news it passes on, and nothing else: so all hear of it, and gossip ends (SWIM). */
+/** A node forwards exactly the messages that are news to it. So all members hear them, and gossip ends. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

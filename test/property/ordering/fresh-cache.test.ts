@@ -75,7 +75,7 @@ async function play(cluster: TestCluster<Server>, step: Step, number: number): P
   await cluster.run(step.restMs);
 }
 
-it('leaves a key stale only if its event shares an old Lamport time with another', () =>
+it('the manual’s cache keeps a stale key only if its event shares an old Lamport time with another', () =>
   fc.assert(
     fc.asyncProperty(
       fc.nat(),

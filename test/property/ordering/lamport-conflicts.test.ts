@@ -104,7 +104,7 @@ it('the later intent also wins if some arrive by push/pull', () => {
   );
 });
 
-it('the later intent also wins in the exported machine', () => {
+it('the later intent also wins in the exported memberMachine', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const joined = { type: 'node-joined', intent: undefined, intentTime: 0 } as const;

@@ -1,4 +1,4 @@
-/** Who merges hears nothing twice: by gossip or by push/pull, each user event and each change is news once. */
+/** A node reports each user event and each change once, whether it arrives by gossip, by push/pull or by both. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -119,7 +119,7 @@ it('gossip and push/pull together deliver each recent event exactly once', () =>
   );
 });
 
-it('merging the same state again changes nothing', () => {
+it('a repeated push/pull changes nothing', () => {
   fc.assert(
     fc.property(lives, fc.array(fc.nat(), { maxLength: 20 }), ({ said }, order) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];

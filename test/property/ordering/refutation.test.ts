@@ -36,7 +36,7 @@ describe('when a message contradicts the known state of a node', () => {
     );
   });
 
-  it('the exported machine makes the same decision', () => {
+  it('the exported nodeMachine makes the same decision', () => {
     fc.assert(
       fc.property(pairs, (pair) => {
         const state = nodeMachine.resolveState({

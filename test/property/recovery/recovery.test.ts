@@ -31,7 +31,7 @@ it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
   expectRecovery(stories.filter(isQuick), 100));
 
 it.each(['stop', 'kill'] as const)(
-  'a fleet whose pods ended by %s behaves like a fresh one',
+  'a fleet in which pods have come and gone behaves like a fresh one (%s)',
   async (ending) => {
     const past = { departed: 4, endings: [ending], young: 6, hasNeighbours: true, isMoved: true };
     const setUp = { seed: 1, nodes: 2, profile: 'lan', seeds: 'one', hasSnapshot: true } as const;
@@ -46,7 +46,7 @@ it(
   () => expectRecovery(stories, 300),
 );
 
-it('members agree on owners although an accuser misses the refutation of a half-connected member', async () => {
+it('members agree on the owners of keys although a firewall hides a refutation from the accuser', async () => {
   const step = {
     back: 'never',
     first: 10,
@@ -79,7 +79,7 @@ it.each([
   [8, 11],
   [8, 13],
 ])(
-  '%d members of the profile local hear refutations although their ring needs the half-connected one (seed %d)',
+  'refutations reach all members although a firewall cuts one member off from some others (%d members, seed %d)',
   async (nodes, seed) => {
     // The half-connected server is the last replacement. Its name decides its place in the ring.
     const step = {

@@ -21,7 +21,7 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
   });
 
   it.each(['isFull', 'isReadOnly'] as const)(
-    'and serves whole reads, and shows as stuck, while one disk and then each disk %s',
+    'and still serves reads and reports the fault when its disks refuse writes (%s)',
     async (fault) => {
       const confirmed = await tellLogStory(
         { nodes: ['a', 'b', 'c'], seed: 1, steps: [] },

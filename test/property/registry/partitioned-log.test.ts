@@ -43,7 +43,7 @@ const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp
 
 describe('the partitioned log with any one server killed, paused, restarting or without its disk', () => {
   it.each([3, 4, 5].slice(0, cases(3)))(
-    'confirms each write within 2 s, reads all records in order, and catches up, with %i servers',
+    'confirms each write within 2 s, reads all records in order, and catches up (%i servers)',
     async (servers) => {
       const property = fc.asyncProperty(outageStories(servers), async (story) => {
         expect(await tellLogStory(story, { count })).toBeGreaterThan(100);
@@ -53,7 +53,7 @@ describe('the partitioned log with any one server killed, paused, restarting or 
   );
 });
 
-it('a planned restart that misses nothing makes the other servers read no file', async () => {
+it('if a server of the partitioned log misses no write during a planned restart, the others read no file', async () => {
   const story = { nodes: ['a', 'b', 'c'], seed: 1, steps: [] };
   const reads: number[] = [];
   const confirmed = await tellLogStory(story, {
@@ -87,7 +87,7 @@ describe('the partitioned log under joins, stops, crashes, cuts, bad disks and r
 
   // A quick run draws too few stories to find them.
   it.runIf(casesPercent >= 100).each(plants)(
-    'fails this property with a planted fault: %s',
+    'is checked strictly enough to reveal a planted fault (%s)',
     { tags: 'long' },
     async (_mistake, plant, finding) => {
       const property = fc.asyncProperty(logStories(2), async (story) => {

@@ -37,7 +37,7 @@ async function assertStories(numRuns: number): Promise<void> {
 }
 
 describe('partitions keep every record while calls fail, hang or are slow, and servers come, go or are cut off', () => {
-  it('when two cut-off servers go on confirming writes', async () => {
+  it('(two cut-off servers go on confirming writes)', async () => {
     const steps = [
       ['d', 'start', 12_000],
       ['b', 'cut off two', 12_000],
@@ -47,6 +47,6 @@ describe('partitions keep every record while calls fail, hang or are slow, and s
     await expect(stage.play()).resolves.toBeUndefined();
   });
 
-  it('in 50 stories', () => assertStories(50));
-  it('in 400 stories', { tags: 'long' }, () => assertStories(400));
+  it('(50 stories)', () => assertStories(50));
+  it('(400 stories)', { tags: 'long' }, () => assertStories(400));
 });

@@ -93,6 +93,12 @@ describe('a node that is killed', () => {
       }),
       { numRuns: cases(25) },
     );
+    // The drawn histories must be long enough to cause compactions.
+    const many = fc.sample(lives, { numRuns: 25 });
+    let compactions = 0;
+    for (const life of many)
+      compactions += (await run(life, Infinity)).world.file.stats.compactions;
+    expect(compactions).toBeGreaterThan(25);
   });
 
   it('leaves such a snapshot at any point of a compaction too', async () => {
@@ -108,14 +114,6 @@ describe('a node that is killed', () => {
       const cost = await costOf(life);
       for (let budget = 1; budget <= cost; budget += 1) await killedAt(life, budget);
     }
-  });
-
-  it('is tested with histories that are long enough to cause compactions', async () => {
-    const many = fc.sample(lives, { numRuns: 25 });
-    let compactions = 0;
-    for (const life of many)
-      compactions += (await run(life, Infinity)).world.file.stats.compactions;
-    expect(compactions).toBeGreaterThan(25);
   });
 });
 

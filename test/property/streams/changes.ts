@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { addressOf, alive, crowd } from '../membership/messages.ts';
-import { Scene } from '../membership/scene.ts';
+import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';
+import { Scene } from '../../unit/core/scene.ts';
 
 const action = fc.record({
   name: fc.constantFrom('x', 'x', 'y'),

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { expect, it } from 'vitest';
-import { bufferedEventsMax, coalesceEvents } from '../../../src/streams/coalesce.ts';
+import { coalesceEvents } from '../../../src/streams/coalesce.ts';
 import type { Coalescable } from '../../../src/streams/coalesce-user-events.ts';
 import { cases } from '../../support/cases.ts';
 
@@ -27,7 +27,7 @@ function latestOf(burst: readonly Numbered[]): Numbered[] {
   );
 }
 
-it('each burst yields the events with the highest Lamport time of their name, on time and in order', () => {
+it('coalesceEvents emits the latest events of each name in a burst, on time and in order', () => {
   const endings = fc.constantFrom('goes on', 'completes', 'fails', 'unsubscribes');
   const property = fc.property(arrivals, endings, (story, ending) => {
     const scheduler = new VirtualTimeScheduler();
@@ -79,24 +79,4 @@ it('each burst yields the events with the highest Lamport time of their name, on
     expect([scheduler.now(), source.observed]).toEqual([now, false]);
   });
   fc.assert(property, { numRuns: cases(2_000) });
-});
-
-it('a full buffer is emitted at once, and replaced events take no room in it', () => {
-  const property = fc.property(fc.integer({ min: 2, max: 5 }), (replaced) => {
-    const source = new Subject<Coalescable>();
-    let count = 0;
-    source
-      .pipe(coalesceEvents({ scheduler: new VirtualTimeScheduler() }))
-      .subscribe(() => (count += 1));
-    for (const bursts of [0, 1]) {
-      for (let each = 0; each < replaced; each += 1)
-        source.next({ name: 'e', time: 1, coalesce: true });
-      for (let each = 1; each < bufferedEventsMax; each += 1)
-        source.next({ name: each < 9 ? 'e' : `e${each}`, time: 2, coalesce: true });
-      expect(count).toBe(bursts * bufferedEventsMax);
-      source.next({ name: 'last', time: 2, coalesce: true });
-      expect(count).toBe((bursts + 1) * bufferedEventsMax);
-    }
-  });
-  fc.assert(property, { numRuns: cases(10) });
 });

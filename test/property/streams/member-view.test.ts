@@ -2,11 +2,11 @@
 
 import { inspect } from 'node:util';
 import fc from 'fast-check';
-import { merge, take } from 'rxjs';
+import { merge } from 'rxjs';
 import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { MemberView, pendingUpdatesMax } from '../../../src/streams/member-view.ts';
+import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/cases.ts';
 import { actions, changesOf, isPresent } from './changes.ts';
 import type { Change } from './changes.ts';
@@ -28,7 +28,7 @@ function eventsOf({ before, after }: Change): object[] {
   ];
 }
 
-it('each change of the list is one event with its time and cause, on the stream that it belongs to', () => {
+it('each change of a member is one event on member$ or suspicion$, with its time and cause', () => {
   const property = fc.property(actions, (story) => {
     const view = new MemberView();
     const [events, statuses, causes]: [unknown[], unknown[], unknown[]] = [[], [], []];
@@ -121,35 +121,7 @@ it('a subscriber that causes changes in its callback alters neither the events n
   fc.assert(property, { numRuns: cases(400) });
 });
 
-it('too many changes from a callback are refused, and any number from outside is applied', () => {
-  const property = fc.property(fc.constantFrom('web', 'db'), (role) => {
-    const facts = changesOf([{ name: 'x', does: 'runs', role, port: 1 }])[0]?.facts ?? [];
-    const cause = { kind: 'checkpoint' } as const;
-    const noise = (count: number) =>
-      Array.from(
-        { length: count },
-        () => ({ kind: 'node-forgotten', name: 'z', at: 0, cause }) as const,
-      );
-    const view = new MemberView();
-    const outcomes: string[] = [];
-    view.member$.pipe(take(1)).subscribe(() => {
-      for (const count of [pendingUpdatesMax - facts.length, 1]) {
-        try {
-          view.apply(noise(count));
-          outcomes.push('queued');
-        } catch {
-          outcomes.push('refused');
-        }
-      }
-    });
-    view.apply(facts);
-    expect(outcomes).toEqual(['queued', 'refused']);
-    expect(() => view.apply(noise(pendingUpdatesMax + 1))).not.toThrow();
-  });
-  fc.assert(property, { numRuns: cases(10) });
-});
-
-it('the members read like a map, and they, their events and their facts are readable in JSON and in the console', () => {
+it('node.members reads like a Map, and members, events and facts are readable in JSON', () => {
   const property = fc.property(actions, (story) => {
     const journal = new Journal();
     const view = new MemberView({ journal });
@@ -181,7 +153,7 @@ it('the members read like a map, and they, their events and their facts are read
   fc.assert(property, { numRuns: cases(200) });
 });
 
-it('a view equals any checkpoint that it gets, even one from an unrelated history', () => {
+it('a member list that has fallen behind equals the engine’s again after a checkpoint', () => {
   const property = fc.property(actions, actions, (heard, other) => {
     const [view, source] = [new MemberView(), new MemberView()];
     for (const { facts } of changesOf(heard)) view.apply(facts);

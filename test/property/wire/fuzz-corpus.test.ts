@@ -82,8 +82,8 @@ function* mutations(target: FuzzTarget, count: number): Generator<Uint8Array> {
   }
 }
 
-describe.each(targets)('the decoders of $name', (target, count) => {
-  it('neither crash nor hang on any input that the fuzzer has saved', async () => {
+describe.each(targets)('the decoders', (target, count) => {
+  it(`neither crash nor hang on any input that the fuzzer has saved (${target.name})`, async () => {
     const corpus = loadCorpus(folder, target.name);
     const bytes = corpus.reduce((sum, { length }) => sum + length, 0);
     expect(corpus.length).toBeGreaterThan(0);
@@ -91,13 +91,13 @@ describe.each(targets)('the decoders of $name', (target, count) => {
     expect(await readAll(target, corpus)).toBeLessThan(inputMsMax);
   });
 
-  it(`neither crash nor hang on ${count} mutations of those inputs`, async () => {
+  it(`neither crash nor hang on mutations of those inputs (${target.name}, ${count} times)`, async () => {
     expect(await readAll(target, mutations(target, count))).toBeLessThan(inputMsMax);
   });
 });
 
 it.each(found)(
-  'the decoders of $target handle an input that once broke them ($what)',
+  'the decoders handle the inputs that once broke them ($target: $what)',
   async ({ target: name, base64 }) => {
     const [target] = targets.find(([one]) => one.name === name) ?? [];
     if (target === undefined) throw new Error(`there is no target ${name}`);

@@ -1,5 +1,5 @@
 /**
- * One real engine, named `a`, among scripted processes that only answer pings. A property says what the engine hears,
+ * One real engine, named `a`, among scripted processes that only answer pings. A test says what the engine hears,
  * and reads what it does, with the time of each action. That costs far less than a simulated cluster.
  */
 
@@ -17,7 +17,7 @@ import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { openPacket } from '../../../src/wire/packet.ts';
-import { addressOf, alive, dead, stateOf } from './messages.ts';
+import { addressOf, alive, dead, stateOf } from './scene-messages.ts';
 
 /** What happens at an address. It `refuses` connections if the process has died, and is `silent` if the machine has. */
 export type Mode = 'answers' | 'only-tcp' | 'silent' | 'refuses';

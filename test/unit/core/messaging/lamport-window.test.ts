@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { EventCopies, sendersMax } from '../../../src/core/messaging/event-copies.ts';
-import { LamportWindow, windowBytesMax } from '../../../src/core/messaging/lamport-window.ts';
-import { codec } from '../../../src/wire/codec.ts';
-import { cases } from '../../support/cases.ts';
-import { addressOf, eventAt } from '../membership/messages.ts';
+import { EventCopies, sendersMax } from '../../../../src/core/messaging/event-copies.ts';
+import { LamportWindow, windowBytesMax } from '../../../../src/core/messaging/lamport-window.ts';
+import { codec } from '../../../../src/wire/codec.ts';
+import { cases } from '../../../support/cases.ts';
+import { addressOf, eventAt } from '../scene-messages.ts';
 
 interface Item {
   readonly id: number;
@@ -56,26 +56,24 @@ it('a window accepts each recent item once, and drops its oldest times when it h
   fc.assert(property, { numRuns: cases(1_000) });
 });
 
-it('a window takes 1,024 items of one time, and no more', () => {
-  const property = fc.property(fc.nat(), (time) => {
-    const window = windowOf();
-    const taken = Array.from({ length: 1_026 }, (_, id) =>
-      window.add(time, { id, bytes: 1 }, time + 1),
-    );
-    expect(taken.indexOf(false)).toBe(1_024);
-  });
-  fc.assert(property, { numRuns: cases(10) });
+it.each([0, 7, 2 ** 31])('a window takes 1,024 items of the time %i, and no more', (time) => {
+  const window = windowOf();
+  const taken = Array.from({ length: 1_026 }, (_, id) =>
+    window.add(time, { id, bytes: 1 }, time + 1),
+  );
+  expect(taken.indexOf(false)).toBe(1_024);
 });
 
-const streams = fc.record({
+it.each([
   // The times cross each width of a msgpack integer.
-  first: fc.constantFrom(1, 200, 65_500, 2 ** 32 - 50),
-  concurrent: fc.constantFrom(1, 16, 17),
-  copies: fc.constantFrom(1, sendersMax - 1, sendersMax + 8),
-});
-
-it('copies of the latest events are recognised with their senders, and no other event is', () => {
-  const property = fc.property(streams, ({ first, concurrent, copies }) => {
+  { first: 1, concurrent: 1, copies: 1, heard: 1 },
+  { first: 200, concurrent: 16, copies: sendersMax - 1, heard: sendersMax - 1 },
+  { first: 65_500, concurrent: 1, copies: sendersMax + 8, heard: sendersMax - 1 },
+  { first: 2 ** 32 - 50, concurrent: 16, copies: 1, heard: 1 },
+  { first: 1, concurrent: 17, copies: 1, heard: 0 },
+])(
+  'copies of the latest events are recognised with their senders, and no other event is: %j',
+  ({ first, concurrent, copies, heard }) => {
     const known = new EventCopies();
     const [origin, sender] = [addressOf('v'), addressOf('w')];
     const encode = (time: number, name = 0): Uint8Array =>
@@ -94,9 +92,7 @@ it('copies of the latest events are recognised with their senders, and no other 
     });
     expect(known.recognise(encode(first), sender)).toBe(false);
     for (let copy = 0; copy < copies; copy += 1)
-      expect(known.recognise(encode(next), sender)).toBe(concurrent <= 16);
-    const heard = concurrent <= 16 ? Math.min(copies, sendersMax - 1) : 0;
+      expect(known.recognise(encode(next), sender)).toBe(heard > 0);
     expect(senders[0]).toEqual([origin, ...Array.from({ length: heard }, () => sender)]);
-  });
-  fc.assert(property, { numRuns: cases(300) });
-});
+  },
+);

@@ -3,16 +3,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import { Journal } from '../../../src/journal/journal.ts';
-import type { Member } from '../../../src/model/member.ts';
-import { encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
-import { commands } from '../../../src/ports/rpc/protocol.ts';
-import { memberFilter } from '../../../src/ports/rpc/server/member-filter.ts';
-import { MembersCache, rpcMember } from '../../../src/ports/rpc/server/members-cache.ts';
-import { MemberView } from '../../../src/streams/member-view.ts';
-import { cases } from '../../support/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
-import { ScriptedBackend } from '../../unit/ports/rpc/scripted-backend.ts';
+import { Journal } from '../../../../../src/journal/journal.ts';
+import type { Member } from '../../../../../src/model/member.ts';
+import { encodeValues, valueOf } from '../../../../../src/ports/rpc/messages.ts';
+import { commands } from '../../../../../src/ports/rpc/protocol.ts';
+import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.ts';
+import { MembersCache, rpcMember } from '../../../../../src/ports/rpc/server/members-cache.ts';
+import { MemberView } from '../../../../../src/streams/member-view.ts';
+import { cases } from '../../../../support/cases.ts';
+import { Walk, histories } from '../../../../property/machines/walk.ts';
+import { ScriptedBackend } from '../scripted-backend.ts';
 
 /** As a node is: its view, and the number of its last fact. */
 class ViewBackend extends ScriptedBackend {

@@ -1,4 +1,4 @@
-/** The fold of the facts is where the machines are: decided by one, evolved by the other, the same. */
+/** Applying the facts with `evolve` gives the states that the machines have decided on. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -7,7 +7,7 @@ import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/member.ts';
 import { cases } from '../../support/cases.ts';
-import { Walk, histories } from './walk.ts';
+import { Walk, histories } from '../../property/machines/walk.ts';
 
 it('the facts of any history give the same states and clocks as actors of both machines', () => {
   fc.assert(

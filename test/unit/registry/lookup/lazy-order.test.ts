@@ -3,17 +3,17 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { seededRandom } from '../../../src/model/random.ts';
-import { strategies } from '../../../src/model/strategies.ts';
-import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { highestFirst } from '../../../src/registry/lookup/highest-first.ts';
-import { PreparedQuery } from '../../../src/registry/lookup/prepared-query.ts';
-import { pick, resolve } from '../../../src/registry/lookup/resolve.ts';
-import type { ResolveTools } from '../../../src/registry/lookup/resolve.ts';
-import { RoundRobin, roundRobinCountersMax } from '../../../src/registry/lookup/round-robin.ts';
-import { healthRank } from '../../../src/registry/lookup/selection.ts';
-import { cases } from '../../support/cases.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
+import { seededRandom } from '../../../../src/model/random.ts';
+import { strategies } from '../../../../src/model/strategies.ts';
+import type { ServiceInstance } from '../../../../src/registry/api.ts';
+import { highestFirst } from '../../../../src/registry/lookup/highest-first.ts';
+import { PreparedQuery } from '../../../../src/registry/lookup/prepared-query.ts';
+import { pick, resolve } from '../../../../src/registry/lookup/resolve.ts';
+import type { ResolveTools } from '../../../../src/registry/lookup/resolve.ts';
+import { RoundRobin, roundRobinCountersMax } from '../../../../src/registry/lookup/round-robin.ts';
+import { healthRank } from '../../../../src/registry/lookup/selection.ts';
+import { cases } from '../../../support/cases.ts';
+import { instanceAt } from '../../../support/fake-registry.ts';
 
 const states = fc.array(
   fc.record({
@@ -92,22 +92,17 @@ it('pick reads the instances once for each change, with any strategy', () => {
   );
 });
 
-it('a client that passes over two instances draws few random numbers', () => {
-  const fleet = Array.from({ length: 1_000 }, (_, at) => instanceAt({ port: at + 1 }));
-  const target = { service: 'log', minHealthy: 0, read: () => fleet, readOne: () => undefined };
-  fc.assert(
-    fc.property(fc.constantFrom('random', 'weighted', 'least-rtt', 'zone-first'), (strategy) => {
-      let draws = 0;
-      const random = (): number => ((draws += 1) * 0.3) % 1;
-      const [a, b, c] = new PreparedQuery(
-        target,
-        { strategy },
-        { ...toolsOf(1), random },
-      ).ordered();
-      expect([new Set([a, b, c]).size, draws]).toEqual([3, 3]);
-    }),
-  );
-});
+it.each(['random', 'weighted', 'least-rtt', 'zone-first'] as const)(
+  'the strategy %s draws only three random numbers for the first three of 1,000 instances',
+  (strategy) => {
+    const fleet = Array.from({ length: 1_000 }, (_, at) => instanceAt({ port: at + 1 }));
+    const target = { service: 'log', minHealthy: 0, read: () => fleet, readOne: () => undefined };
+    let draws = 0;
+    const random = (): number => ((draws += 1) * 0.3) % 1;
+    const [a, b, c] = new PreparedQuery(target, { strategy }, { ...toolsOf(1), random }).ordered();
+    expect([new Set([a, b, c]).size, draws]).toEqual([3, 3]);
+  },
+);
 
 it('round robin still spreads the calls when more services take turns than it has counters', () => {
   const fleet = [1, 2].map((port) => instanceAt({ port }));
@@ -126,7 +121,7 @@ it('round robin still spreads the calls when more services take turns than it ha
   );
 });
 
-it('the nearest instance follows new coordinates, and the member that is asked about', () => {
+it('pick with near returns the instance that is nearest to that member, by the current coordinates', () => {
   const fleet = ['a', 'b', 'c'].map((node) => instanceAt({ node, port: 1 }));
   const places = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), { minLength: 3, maxLength: 3 });
   const at = (x = 0) => ({ vec: [x], error: 0, adjustment: 0, height: 0 });

@@ -2,17 +2,29 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { incarnationMax } from '../../../src/core/membership/nodes.ts';
-import { formatAddress } from '../../../src/model/address.ts';
-import { cases } from '../../support/cases.ts';
-import { addressOf, alive, crowd, dead, entryOf, stateOf, tagsOf } from './messages.ts';
-import { Scene } from './scene.ts';
+import { incarnationMax } from '../../../../src/core/membership/nodes.ts';
+import { formatAddress } from '../../../../src/model/address.ts';
+import { cases } from '../../../support/cases.ts';
+import { addressOf, alive, crowd, dead, entryOf, stateOf, tagsOf } from '../scene-messages.ts';
+import { Scene } from '../scene.ts';
 
-const role = fc.constantFrom('web', 'db');
-
-it('a node that restarts with other tags gets them listed, whatever its earlier incarnation was', () => {
-  const property = fc.property(fc.nat(2), role, role, fc.boolean(), (changes, old, now, isJoin) => {
-    const before = alive('x', { incarnation: 1 + changes, role: old });
+it.each([
+  { changes: 0, now: 'web', isJoin: true },
+  { changes: 0, now: 'web', isJoin: false },
+  { changes: 0, now: 'db', isJoin: true },
+  { changes: 0, now: 'db', isJoin: false },
+  { changes: 1, now: 'web', isJoin: true },
+  { changes: 1, now: 'web', isJoin: false },
+  { changes: 1, now: 'db', isJoin: true },
+  { changes: 1, now: 'db', isJoin: false },
+  { changes: 2, now: 'web', isJoin: true },
+  { changes: 2, now: 'web', isJoin: false },
+  { changes: 2, now: 'db', isJoin: true },
+  { changes: 2, now: 'db', isJoin: false },
+] as const)(
+  'a node that restarts with other tags gets them listed, whatever its earlier incarnation was: %j',
+  ({ changes, now, isJoin }) => {
+    const before = alive('x', { incarnation: 1 + changes, role: 'web' });
     const other = new Scene().meet('w');
     other.hear(before);
     const restarted = new Scene({ name: 'x', advertise: addressOf('x'), tags: tagsOf(now) });
@@ -22,25 +34,40 @@ it('a node that restarts with other tags gets them listed, whatever its earlier 
     other.hear(...restarted.sent('alive', addressOf('a')));
     expect(other.member('x')?.tags).toEqual(tagsOf(now));
     const updates = other.facts('member-updated').map(({ previousTags }) => previousTags);
-    expect(updates).toEqual(old === now ? [] : [tagsOf(old)]);
-  });
-  fc.assert(property, { numRuns: cases(500) });
-});
+    expect(updates).toEqual(now === 'web' ? [] : [tagsOf('web')]);
+  },
+);
 
-const claims = fc.record({
-  claim: fc.constantFrom('alive', 'suspect', 'failed', 'left'),
-  ahead: fc.constantFrom(-1, 0, 0, 2),
-  differs: fc.constantFrom('tags', 'versions', 'nothing'),
-  isLeaving: fc.constantFrom(false, false, false, true),
-});
-
-it('a node refutes exactly the false claims about itself that are not out of date, unless it leaves', () => {
-  const property = fc.property(claims, ({ claim, ahead, differs, isLeaving }) => {
+it.each([
+  // The node's own incarnation is 2.
+  { claim: 'alive', incarnation: 1, differs: 'tags', count: 0 },
+  { claim: 'alive', incarnation: 2, count: 0 },
+  { claim: 'alive', incarnation: 2, differs: 'tags', count: 1 },
+  { claim: 'alive', incarnation: 2, differs: 'versions', count: 1 },
+  { claim: 'alive', incarnation: 4, count: 1 },
+  { claim: 'alive', incarnation: 4, differs: 'tags', isLeaving: true, count: 0 },
+  { claim: 'suspect', incarnation: 1, count: 0, isAnswered: true },
+  { claim: 'suspect', incarnation: 2, count: 1, isAnswered: true },
+  { claim: 'suspect', incarnation: 4, count: 1, isAnswered: true },
+  { claim: 'suspect', incarnation: 1, isLeaving: true, count: 0, isAnswered: true },
+  { claim: 'suspect', incarnation: 2, isLeaving: true, count: 0 },
+  { claim: 'failed', incarnation: 1, count: 0, isAnswered: true },
+  { claim: 'failed', incarnation: 2, count: 1, isAnswered: true },
+  { claim: 'failed', incarnation: 4, count: 1, isAnswered: true },
+  { claim: 'failed', incarnation: 1, isLeaving: true, count: 0, isAnswered: true },
+  { claim: 'failed', incarnation: 2, isLeaving: true, count: 0 },
+  { claim: 'left', incarnation: 1, count: 0, isAnswered: true },
+  { claim: 'left', incarnation: 2, count: 1, isAnswered: true },
+  { claim: 'left', incarnation: 4, count: 1, isAnswered: true },
+  { claim: 'left', incarnation: 1, isLeaving: true, count: 0, isAnswered: true },
+  { claim: 'left', incarnation: 2, isLeaving: true, count: 0 },
+])(
+  'a node refutes exactly the false claims about itself that are not out of date, unless it leaves: %j',
+  ({ claim, incarnation, differs = 'nothing', isLeaving = false, count, isAnswered = false }) => {
     const scene = new Scene({ gossipNodes: 0 }).meet('b');
     scene.command({ kind: 'set-tags', tags: tagsOf('web') });
     if (isLeaving) scene.command({ kind: 'leave' });
     scene.clear();
-    const incarnation = 2 + ahead;
     const from = claim === 'left' ? 'a' : 'b';
     if (claim === 'alive') {
       const said = alive('a', { incarnation, role: differs === 'tags' ? 'db' : 'web' });
@@ -48,8 +75,6 @@ it('a node refutes exactly the false claims about itself that are not out of dat
       scene.hear({ ...said, versions });
     } else scene.hear({ kind: claim === 'suspect' ? claim : 'dead', node: 'a', incarnation, from });
 
-    const isTrue = claim === 'alive' && ahead === 0 && differs === 'nothing';
-    const count = Number(!isLeaving && ahead >= 0 && !isTrue);
     const expected = count === 1 ? incarnation + 1 : 2;
     expect(scene.member('a')).toMatchObject({ nodeState: 'alive', tags: tagsOf('web') });
     expect(scene.engine.stats()).toMatchObject({
@@ -62,22 +87,24 @@ it('a node refutes exactly the false claims about itself that are not out of dat
     const causes = scene.facts('node-refreshed').map(({ cause }) => cause);
     expect(causes).toEqual(count === 1 ? [{ kind: 'refutation', accuser, claim }] : []);
     // The sender may be the only member that the node can reach.
-    const isAnswered = claim !== 'alive' && (count === 1 || ahead < 0);
     const replies = scene.sent('alive', addressOf('w')).map((reply) => reply.incarnation);
     expect(replies).toEqual(isAnswered ? [expected] : []);
-  });
-  fc.assert(property, { numRuns: cases(2_000) });
-});
+  },
+);
 
-it('a node never exceeds the last incarnation, and says when it has reached it', () => {
-  const property = fc.property(fc.nat(2), (below) => {
+it.each([
+  { accused: incarnationMax - 2, incarnation: incarnationMax - 1, warnings: 0 },
+  { accused: incarnationMax - 1, incarnation: incarnationMax, warnings: 1 },
+  { accused: incarnationMax, incarnation: incarnationMax, warnings: 1 },
+])(
+  'a node never exceeds the last incarnation, and says when it has reached it: %j',
+  ({ accused, incarnation, warnings }) => {
     const scene = new Scene();
-    scene.hear(dead('a', incarnationMax - below, 'w'));
-    expect(scene.member('a')?.incarnation).toBe(incarnationMax - (below === 2 ? 1 : 0));
-    expect(scene.notes('last incarnation')).toHaveLength(below === 2 ? 0 : 1);
-  });
-  fc.assert(property, { numRuns: cases(150) });
-});
+    scene.hear(dead('a', accused, 'w'));
+    expect(scene.member('a')?.incarnation).toBe(incarnation);
+    expect(scene.notes('last incarnation')).toHaveLength(warnings);
+  },
+);
 
 const accusations = fc.array(
   fc.record({
@@ -148,27 +175,27 @@ it('a node refutes a forced leave once, after a probe timeout in which it may st
   fc.assert(property, { numRuns: cases(600) });
 });
 
-const cuts = fc.array(
-  fc.record({
-    isCutOff: fc.constantFrom(true, true, false),
-    kind: fc.constantFrom('dead', 'dead', 'suspect'),
-  }),
-  { minLength: 2, maxLength: 3 },
-);
-
-it('only a node that fails again in a cut delays its return, and only until its connection is stable', () => {
-  const property = fc.property(cuts, (story) => {
+it.each([
+  { story: ['dead in a cut', 'dead in a cut', 'dead in a cut'], delayed: [1, 2] },
+  { story: ['dead in a cut', 'dead', 'dead in a cut'], delayed: [2] },
+  { story: ['dead in a cut', 'suspect in a cut', 'dead in a cut'], delayed: [2] },
+  { story: ['dead in a cut', 'dead in a cut', 'suspect'], delayed: [1] },
+  { story: ['suspect in a cut', 'dead in a cut'], delayed: [] },
+  { story: ['dead', 'dead', 'dead in a cut'], delayed: [] },
+])(
+  'a node delays its refutation only if it is declared failed in a second cut: %j',
+  ({ story, delayed }) => {
     const scene = new Scene({ suspicionMult: 64 }).meet(...crowd(3));
-    let failures = 0;
-    for (const { isCutOff, kind } of story) {
+    for (const [index, step] of story.entries()) {
+      const isCutOff = step.endsWith('in a cut');
+      const kind = step.startsWith('dead') ? 'dead' : 'suspect';
       for (const name of isCutOff ? crowd(3) : []) scene.host(name, 'silent');
       scene.advance(isCutOff ? 25_000 : 0);
       scene.clear();
       const { incarnation } = scene.engine.stats();
       scene.hear({ kind, node: 'a', incarnation, from: 'w' });
       scene.hear({ kind: 'suspect', node: 'a', incarnation: incarnation - 1, from: 'w' });
-      failures += Number(isCutOff && kind === 'dead');
-      const isDelayed = isCutOff && kind === 'dead' && failures > 1;
+      const isDelayed = delayed.includes(index);
       expect(scene.sent('alive', addressOf('w')).length === 0).toBe(isDelayed);
       expect(scene.engine.stats().incarnation).toBe(incarnation + Number(!isDelayed));
       for (const name of crowd(3)) {
@@ -178,6 +205,5 @@ it('only a node that fails again in a cut delays its return, and only until its 
       scene.advance(30_000);
       expect(scene.engine.stats().incarnation).toBe(incarnation + 1);
     }
-  });
-  fc.assert(property, { numRuns: cases(200) });
-});
+  },
+);

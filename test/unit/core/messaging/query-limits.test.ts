@@ -1,0 +1,43 @@
+/** The limits on the queries that a node asks. */
+
+import { expect, it } from 'vitest';
+import type { Command } from '../../../../src/core/input.ts';
+import { runningQueriesMax } from '../../../../src/core/messaging/queries.ts';
+import { crowd } from '../scene-messages.ts';
+import { Scene, outcomeOf } from '../scene.ts';
+
+type Asking = Extract<Command, { kind: 'query' }>;
+
+function ask(scene: Scene, changes: Partial<Asking> = {}) {
+  const request = { name: 'load', payload: new Uint8Array(0), filters: [], relayFactor: 0 };
+  return scene.command({
+    kind: 'query',
+    ...request,
+    requestAck: false,
+    timeoutMs: 500,
+    ...changes,
+  });
+}
+
+it.each([2, 5])('a query takes no more answers than membersMax, which is %i', (membersMax) => {
+  const scene = new Scene({ membersMax }).meet('b');
+  ask(scene);
+  scene.advance(200);
+  const { time = 0, id = 0 } = scene.sent('query')[0] ?? {};
+  for (const from of [...crowd(membersMax, 'x').map((name) => name.padEnd(1_024)), 'y'])
+    scene.hear({ kind: 'query-response', time, id, from, flags: 0, payload: null });
+  expect(scene.outputs('query-progress')).toHaveLength(membersMax);
+  expect(scene.drops).toEqual({ overload: 1 });
+});
+
+it.each([0, runningQueriesMax - 1])(
+  'a node refuses a query while too many are running, and takes one when number %i has ended',
+  (ending) => {
+    const scene = new Scene();
+    const calls = Array.from({ length: runningQueriesMax }, () => ask(scene));
+    expect(calls.filter(({ result }) => result !== undefined)).toEqual([]);
+    expect(outcomeOf(ask(scene))).toBe('ERR_OVERLOAD');
+    scene.command({ kind: 'end-query', command: calls[ending]?.id ?? 0 });
+    expect(outcomeOf(ask(scene))).toBeUndefined();
+  },
+);
