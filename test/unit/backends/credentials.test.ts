@@ -18,7 +18,7 @@ async function open(sources: object) {
   };
 }
 
-it('asks again after a second or a refusal, and drops what an editor has added', async () => {
+it('credentials are read again after a second or a refusal, without the characters that an editor adds', async () => {
   let count = 0;
   const { source } = await open({ user: 'u', password: () => `\uFEFF ${(count += 1)}\r\n` });
   expect((await source.current()).login?.password).toBe(' 1');
@@ -31,7 +31,7 @@ it.each([
   ['a certificate without its new key', { ...certificates.client, cert: certificates.server.cert }],
   ['nothing', undefined],
 ])(
-  'keeps the last certificate, and warns once, while the function returns %s',
+  'a backend keeps the last certificate, and warns once, while the function returns %s',
   async (_what, bad) => {
     let tls: unknown = certificates.client;
     const { source, warnings } = await open({ tls: () => tls });
@@ -47,7 +47,7 @@ it.each([
   },
 );
 
-it('goes on while the function hangs, and calls it again later', async () => {
+it('a backend keeps working while the credentials function hangs, and calls it again later', async () => {
   let token: unknown = 'old';
   const { source } = await open({ token: () => token });
   token = new Deferred().promise;
@@ -61,6 +61,9 @@ it('goes on while the function hangs, and calls it again later', async () => {
 it.each([
   [() => Promise.reject(new Error('the vault is sealed')), /token.*the vault is sealed/],
   [() => Buffer.from('secret'), /token.*utf8/],
-])('does not start with a function that gives no token', async (token, message) => {
-  await expect(open({ token })).rejects.toThrow(message);
-});
+])(
+  'a backend does not start if the credentials function returns no token',
+  async (token, message) => {
+    await expect(open({ token })).rejects.toThrow(message);
+  },
+);

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { fromStored, parseJson, toStored } from '../../../src/backends/entry-json.ts';
 import { entry } from './any-entry.ts';
 
-it('reads what it has written', () => {
+it('an entry is read back from JSON as it was written', () => {
   fc.assert(
     fc.property(entry, (written) => {
       const text = JSON.stringify(toStored(written));
@@ -15,7 +15,7 @@ it('reads what it has written', () => {
   );
 });
 
-it('takes any JSON, and shows what has a name, an address and a port', () => {
+it('stored JSON never throws, and gives an instance only with a valid name, address and port', () => {
   const least = { service: 'log', address: '10.0.0.1', port: 80 };
   const shown = fromStored({ ...least, weight: -1, tags: 'x', checks: [{}], meta: { a: 1 } }, 7);
   expect(shown).toMatchObject({

@@ -16,7 +16,7 @@ it.each([
   [['slow', 'down'], 'slow', 3_000],
   [['down', 'booting'], 'none', 0],
 ])(
-  'finds among %j the server %s after %i ms, and leaves nothing running',
+  'a race among %j finds the server %s after %i ms, and leaves nothing running',
   async (servers, found, ms) => {
     const startedAt = Date.now();
     const silent: AbortSignal[] = [];

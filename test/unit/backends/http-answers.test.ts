@@ -15,14 +15,14 @@ function read(chunks: readonly Buffer[]) {
   return readAnswer(response as IncomingMessage);
 }
 
-it('decompresses an answer, unless it is empty', async () => {
+it('a backend decompresses an answer, unless it is empty', async () => {
   expect([await read([gzipSync('ä')]), await read([])]).toMatchObject([
     { text: 'ä' },
     { text: '' },
   ]);
 });
 
-it('limits the size after decompression', async () => {
+it('a backend limits the size after decompression', async () => {
   const mebibyte = gzipSync(Buffer.alloc(2 ** 20));
   const length = read(Array.from({ length: 65 }, () => mebibyte)).then(({ text }) => text.length);
   await expect(length).rejects.toThrow(TooLargeError);

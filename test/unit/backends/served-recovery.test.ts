@@ -80,7 +80,7 @@ describe.concurrent('a served server', () => {
   });
 });
 
-it('no longer asks an expired server for its health when the registry has closed', async () => {
+it('an expired server is no longer asked for its health when the registry has closed', async () => {
   const registry = await openOn(new FakeServer(), 'a');
   await using web = await expired(registry);
   using after = vi.spyOn(systemClock, 'after');

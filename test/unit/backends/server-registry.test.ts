@@ -94,7 +94,7 @@ describe('a registry on a server', () => {
     expect(clock.timers).toBe(0);
   });
 
-  it('keeps what died or was lost with the server until its owner had time to come back', async () => {
+  it('keeps the entries that vanished during an outage until their owners have had time to return', async () => {
     const server = new FakeServer();
     server.set(entryOf('b'));
     const { registry, clock } = await open(server);
@@ -118,7 +118,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it('holds what a server drops after a silence too short for a timeout, for one TTL', async () => {
+  it('keeps for one TTL the entries that a server drops after a silence shorter than a timeout', async () => {
     const server = new FakeServer();
     for (const node of ['dropped', 'dead', 'back']) server.set(entryOf(node));
     const { registry, clock } = await open(server);

@@ -27,7 +27,7 @@ function entryOf(node: string, id: string, epoch = 1, service = 'log'): Entry {
   return { node, record, epoch, version: 1, isAlive: true, outputs: [] };
 }
 
-it('leaves nothing for a complete refresh to correct, also among entries with the same id', () => {
+it('the view of a store leaves nothing for a complete refresh to correct, also among entries with the same id', () => {
   const step = fc.record({
     kind: fc.constantFrom('put', 'put', 'delete', 'register', 'deregister'),
     key: fc.constantFrom('k', 'l', 'm'),
@@ -49,7 +49,7 @@ it('leaves nothing for a complete refresh to correct, also among entries with th
   fc.assert(property, { seed: seedOr(1), numRuns: 300 });
 });
 
-it('does not read an entry again while its owner adds and removes a thousand others', () => {
+it('the view of a store does not read an entry again while its owner adds and removes a thousand others', () => {
   const view = open();
   let reads = 0;
   view.entry(
@@ -63,7 +63,7 @@ it('does not read an entry again while its owner adds and removes a thousand oth
   expect([view.index.instancesOf('log').length, reads]).toEqual([1, 0]);
 });
 
-it('lets a newer entry with the same id hide only entries of its own service', () => {
+it('the view of a store lets a newer entry with the same id hide only entries of its own service', () => {
   const view = open();
   view.entry('k', entryOf('b', 'x', 1));
   view.entry('l', entryOf('b', 'x', 2));
@@ -74,7 +74,7 @@ it('lets a newer entry with the same id hide only entries of its own service', (
   expect(view.index.instancesOf('log')).toMatchObject([{ id: 'x', epoch: 2 }]);
 });
 
-it('lets no other spelling of a service hide an entry, from a reader or from its owner', () => {
+it('the view of a store lets no other spelling of a service hide an entry, from a reader or from its owner', () => {
   const view = open();
   for (const node of ['a', 'b']) {
     view.entry(`${node}/log`, entryOf(node, 'x', 1));

@@ -47,7 +47,7 @@ function scenarioLike(order: Kind[]): Scenario {
   };
 }
 
-it('runs the kinds of a concurrent scenario together, and its repeats in turn', async () => {
+it('the benchmark harness runs the kinds of a concurrent scenario together, and its repeats in turn', async () => {
   const steps: string[] = [];
   const scenario: Scenario = {
     ...scenarioLike([]),
@@ -66,7 +66,7 @@ it('runs the kinds of a concurrent scenario together, and its repeats in turn', 
   expect(rows[0]?.samples).toEqual({ go: [1, 1], folkmoot: [1, 1] });
 });
 
-it('runs the kinds in turn, and reports medians, ranges, ratios and failed runs', async () => {
+it('the benchmark harness runs the kinds in turn, and reports medians, ranges, ratios and failed runs', async () => {
   const order: Kind[] = [];
   const scenario = scenarioLike(order);
   const result = await runScenario(scenario, { peer, repeats: 2, isQuick: false, say: () => {} });
@@ -78,7 +78,7 @@ it('runs the kinds in turn, and reports medians, ranges, ratios and failed runs'
   );
 });
 
-it('writes a section for each benchmark that ran, and keeps the others', async () => {
+it('the benchmark harness writes a section for each benchmark that ran, and keeps the others', async () => {
   const [first, second] = scenarios;
   if (first === undefined || second === undefined) throw new Error('there are no scenarios');
   using folder = temporaryFolder();
@@ -109,7 +109,7 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
   expect(await readFile(path, 'utf8')).toContain('(`start`, 3 runs, with Folkmoot 2)');
 });
 
-it('parses its arguments, and explains invalid ones', () => {
+it('the benchmark harness parses its arguments, and explains invalid ones', () => {
   const plan = parseBenchArguments(['detection', '--repeats', '3', '--kinds', 'go,folkmoot']);
   expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'folkmoot'], isForPage: false });
   expect(plan?.scenarios.map(({ name }) => name)).toEqual(['detection']);
@@ -120,7 +120,7 @@ it('parses its arguments, and explains invalid ones', () => {
   expect(() => parseBenchArguments(['--kinds', 'rust'])).toThrow('--kinds rust');
 });
 
-it('counts and writes numbers as people do', () => {
+it('the benchmark harness computes medians and percentiles, and prints three significant digits', () => {
   expect([median([3, 1, 2]), median([4, 1, 2, 3])]).toEqual([2, 2.5]);
   expect([percentile([1, 2, 3, 4], 0.5), percentile([5], 0.99)]).toEqual([2, 5]);
   expect([0, 0.01234, 12.34, 12_345.6, Number.NaN].map(numberText)).toEqual([

@@ -124,7 +124,7 @@ describe('the catalogue', () => {
     expect(made.exceededLimit([{ id: nodeRecordId, body }])).toBeUndefined();
   });
 
-  it('holds no more of all owners together than it may', () => {
+  it('keeps the services of all owners within the total limit', () => {
     const made = catalogue({ catalogueBytesMax: 100 });
     made.meet('p', epoch);
     expect(made.take(complete(1, [60]), 0)).toBe('taken');
@@ -139,7 +139,7 @@ describe('the catalogue', () => {
     });
   });
 
-  it('counts own services once towards what all may take together', () => {
+  it('counts its own services once towards the total limit', () => {
     const made = catalogue({ catalogueBytesMax: 100 });
     made.change([{ id: 'mine', body: new Uint8Array(40) }], { time: 0, now: 0 });
     expect(made.take(complete(1, [40]), 0)).toBe('taken');
@@ -148,7 +148,7 @@ describe('the catalogue', () => {
     expect(made.exceededLimit(one(21))).toMatchObject({ limit: 'catalogueBytesMax', value: 101 });
   });
 
-  it('says which limit own changes would pass, replaced and deleted services counted as such', () => {
+  it('names the limit that its own changes would exceed, allowing for replaced and deleted services', () => {
     const made = catalogue({ servicesPerNodeMax: 2, nodeBytesMax: 100 });
     const put = (id: string, size: number | null) => ({
       id,

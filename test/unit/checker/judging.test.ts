@@ -128,24 +128,24 @@ describe('a reader that loses an instance', () => {
   });
 });
 
-describe('a reader differs', () => {
+describe('the checker reports a difference', () => {
   it.each([
     [[{}, { port: 2 }], 'r has a2, which nobody offers'],
     [[{}, {}], 'r has a1 twice'],
     [[{ isStale: true }], 'r has a1 as stale'],
     [[{ revision: 7 }], 'r has revision 7 of a1, not 1'],
-  ])('with %j', (instances, text) => {
+  ])('if a reader lists %j', (instances, text) => {
     const { history, show } = begin();
     show(1, ...instances);
     expect(history.differences()).toEqual([text]);
   });
 
-  it('while it is frozen', () => {
+  it('while a reader is frozen', () => {
     const view = { isFrozen: true, instances: [{ port: 1, isStale: false }] };
     expect(begin().history.differences([['f', view]])).toEqual(['f is frozen']);
   });
 
-  it('from what the owner says after a call that failed', () => {
+  it('if a reader disagrees with the owner’s state after a failed call', () => {
     const { history } = begin();
     history.returned(history.call(1, 'gone'), { reason: 'refused', revision: 1 });
     expect(history.differences()).toEqual([]);

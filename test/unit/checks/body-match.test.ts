@@ -8,7 +8,7 @@ describe('the expression that is looked for in a body', () => {
   });
 
   it.each(['(', 'a(?=b)', '(a)\\1', '[a-b]{501}', '((a{10}){10}){10}', 'a{1000}'])(
-    'is refused if it is none, or too large: %s',
+    'is refused if it is invalid or too large: %s',
     (expression) => {
       expect(() => compileMatch(expression)).toThrow(/./);
     },

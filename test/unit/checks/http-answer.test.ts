@@ -48,7 +48,7 @@ describe('an answer that curl reads', () => {
     expect(read(answer, { size: 1 })).toBe('200 OK|ok');
   });
 
-  it('needs no reason, and has no body where there can be none', () => {
+  it('needs no reason phrase, and has no body if its status allows none', () => {
     expect(read(`HTTP/1.1 200\r\n${sized}`)).toBe('200 |ok');
     expect(read(`HTTP/1.1 204 No Content\r\n${sized}`)).toBe('204 No Content|');
     // What follows is no HTTP any more, and may never come.

@@ -27,16 +27,16 @@ function register({ registrar }: Stage, spec: CheckSpec) {
   return registrar.request({ kind: 'register', registration: needed });
 }
 
-it('a hung instance turns critical without a word from the main thread', async () => {
+it('a hung instance turns critical without any message from the main thread', async () => {
   expect(await statusesOf(tcp)).toBe('warning warning warning critical critical');
 });
 
-it('a long interval does not put that off', async () => {
+it('a long interval does not keep a hung instance from turning critical', async () => {
   const rare = { ...tcp, intervalMs: 200_000, fall: 1 };
   expect(await statusesOf(rare)).toBe('passing passing passing critical critical');
 });
 
-it('a check that is replaced again and again does not put that off', async () => {
+it('replacing a check again and again does not keep a hung instance from turning critical', async () => {
   const replace = (stage: Stage, ms: number) =>
     ms % 50_000 === 0 && register(stage, { ...tcp, notes: `at ${ms}` });
   expect(await statusesOf(tcp, replace)).toBe('warning warning warning critical critical');

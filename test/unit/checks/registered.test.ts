@@ -4,7 +4,7 @@ import { Registered } from '../../../src/checks/registered.ts';
 import { serviceRecordBytes } from '../../../src/wire/service-record.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
-it('adds the remark to the notes of a check in panic mode only if the record is small enough', () => {
+it('a check in panic mode gets “(timed out)” in its notes only if the record has room', () => {
   const summary = { name: 'db', status: 'warning', notes: 'Pings.' } as const;
   const record = {
     ...instanceAt({ port: 80 }),

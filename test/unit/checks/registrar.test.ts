@@ -75,7 +75,7 @@ describe('a registration', () => {
 });
 
 describe('an update', () => {
-  it('lets checks of an equal spec go on with their state, and begins the others from their last status', async () => {
+  it('keeps the state of unchanged checks, and starts changed checks from their last status', async () => {
     const stage = new Stage();
     const other = { ...tcp, name: 'other' };
     await stage.register([tcp, other]);
@@ -254,7 +254,7 @@ describe('the outputs of an instance', () => {
     expect(encoded === null ? undefined : decodeCheckOutputs(encoded)).toEqual(expected);
   });
 
-  it('are there of own instances only', async () => {
+  it('exist only for the node’s own instances', async () => {
     const stage = new Stage();
     expect(codeOf(await stage.registrar.request({ kind: 'outputs', id: 'x' }))).toBe('ERR_STATE');
     expect(stage.registrar.outputs('x')).toBeNull();
@@ -309,7 +309,7 @@ describe('an instance whose check is critical for too long', () => {
     expect(stage.clock.armed).toBe(0);
   });
 
-  it('can be registered anew, and lives as long again', async () => {
+  it('can be registered again, and then gets the whole time again', async () => {
     const stage = new Stage();
     stage.does = () => Promise.resolve(bad);
     const spec = { ...tcp, deregisterCriticalAfterMs: 60_000 };
@@ -322,7 +322,7 @@ describe('an instance whose check is critical for too long', () => {
 });
 
 describe('closing the registrar', () => {
-  it('waits until nothing is left of the runs, and deregisters nothing', async () => {
+  it('waits until all runs have ended, and deregisters nothing', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock, 1000);
     await stage.register();
@@ -366,7 +366,7 @@ describe('runs', () => {
     expect(ends.length).toBe(32);
   });
 
-  it('give their place to others when they end, are aborted, or wait in vain', async () => {
+  it('free their slots when their checks are removed, whether they run or wait', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock);
     const checks = Array.from({ length: 40 }, (_, index) => ({ ...tcp, name: `tcp-${index}` }));

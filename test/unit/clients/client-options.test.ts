@@ -124,14 +124,17 @@ it.each([
   [{ check: { intervalMs: '5s' } }, "Option check.intervalMs is not valid: '5s'"],
   [{ checks: [{ tcp: 'db' }] }, "Option checks[0].tcp is not valid: 'db'"],
   [{ check: false, eventLoopCheck: { rise: 0 } }, 'Option eventLoopCheck.rise is not valid: 0'],
-])('the Fastify plugin refuses %j in the words of its user', async (options, text) => {
-  const registry = await new FakeNode().open();
-  const server = Fastify();
-  // As a program without types gives them.
-  const given = { registry, service: 'log', ...options } as unknown as FolkmootFastifyOptions;
-  server.register(folkmoot, given);
-  await expect(server.ready()).rejects.toThrow(text);
-});
+])(
+  'the Fastify plugin refuses %j under the option names that its user wrote',
+  async (options, text) => {
+    const registry = await new FakeNode().open();
+    const server = Fastify();
+    // As a program without types gives them.
+    const given = { registry, service: 'log', ...options } as unknown as FolkmootFastifyOptions;
+    server.register(folkmoot, given);
+    await expect(server.ready()).rejects.toThrow(text);
+  },
+);
 
 it('the Fastify plugin refuses a value that is not a registry before the server listens', async () => {
   const server = Fastify();

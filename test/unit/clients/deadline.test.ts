@@ -103,7 +103,7 @@ it('the earlier of two deadlines holds, until work leaves them', () => {
 });
 
 it.each(['', '0', '-1', 'soon', '1e3', '9'.repeat(400)])(
-  'a header that is no time is no deadline (%#)',
+  'an invalid deadline header is ignored (%#)',
   (value) => {
     expect(withDeadlineOf({ headers: new Headers({ [header]: value }) }, timeLeftMs)).toBe(
       Infinity,

@@ -94,14 +94,17 @@ describe.each<[string, (registry: Registry, options: ClientOptions) => Call]>([
     { strategy: 'zone-first' },
     { strategy: 'least-rtt' },
     { strategy: 'rendezvous', rendezvousKey },
-  ] as const)('with the strategy $strategy', async (options) => {
-    const [first, second] = [await startHttp('first'), await startHttp('second')];
-    await expectToFailFast(
-      { first: first.port, second: second.port },
-      (registry) => callerOf(registry, options),
-      { code: 'ERR_NO_INSTANCE' },
-    );
-  });
+  ] as const)(
+    'fails at once while a service has no instance, with the strategy $strategy',
+    async (options) => {
+      const [first, second] = [await startHttp('first'), await startHttp('second')];
+      await expectToFailFast(
+        { first: first.port, second: second.port },
+        (registry) => callerOf(registry, options),
+        { code: 'ERR_NO_INSTANCE' },
+      );
+    },
+  );
 });
 
 describe('a gRPC client', () => {
@@ -139,7 +142,7 @@ describe('a gRPC client', () => {
     [{}, naming({ pick_first: { shuffleAddressList: true } })],
     [{}, naming({ weighted_round_robin: {} })],
     [{}, naming({ outlier_detection: { child_policy: [{ pick_first: {} }] } })],
-  ])('with %j and %j', async (options, channel) => {
+  ])('fails at once while a service has no instance, with %j and %j', async (options, channel) => {
     const [first, second] = [await startGrpc('first'), await startGrpc('second')];
     await expectToFailFast(
       { first: first.instance.port, second: second.instance.port },

@@ -27,25 +27,25 @@ const cycles = 1_000;
 
 describe('clients that measure each other', () => {
   // Go: TestPerformance_Line
-  it('find out that they stand in a line', () => {
+  it('learn the distances along a line', () => {
     const accuracy = accuracyAfter(clients(10, seed), line(10, 0.01), seed);
     expectWithin(accuracy, { average: 0.0031, worst: 0.013 });
   });
 
   // Go: TestPerformance_Grid
-  it('find out that they stand on a grid', () => {
+  it('learn the distances on a grid', () => {
     const accuracy = accuracyAfter(clients(25, seed), grid(25, 0.01), seed);
     expectWithin(accuracy, { average: 0.0016, worst: 0.023 });
   });
 
   // Go: TestPerformance_Split
-  it('find out which of two sites each is at', () => {
+  it('learn the distances within and between two sites', () => {
     const accuracy = accuracyAfter(clients(25, seed), split(25, 0.001, 0.01), seed);
     expectWithin(accuracy, { average: 0.00006, worst: 0.00048 });
   });
 
   // Go: TestPerformance_Height
-  it('find out that one of them is far from all in a circle, and give it the height', () => {
+  it('give a large height to a node that is far from all nodes of a circle', () => {
     const radius = 0.1;
     const nodes = clients(25, seed, { dimensions: 2 });
     const accuracy = accuracyAfter(nodes, circle(25, radius), seed);
@@ -56,7 +56,7 @@ describe('clients that measure each other', () => {
   });
 
   // Go: TestPerformance_Drift
-  it('come back to the origin together when they start in a corner of the space', () => {
+  it('drift back towards the origin if they start away from it', () => {
     const side = 0.5;
     const nodes = clients(4, seed, { dimensions: 2 });
     const places = [
@@ -82,7 +82,7 @@ describe('clients that measure each other', () => {
     expectWithin(accuracy, { average: 0.075, worst: 0.33 });
   });
 
-  it.each([1, 2, 3, 4])('come close however chance has it (seed %i)', (other) => {
+  it.each([1, 2, 3, 4])('estimate the distances closely with any seed (seed %i)', (other) => {
     const close = { average: 0.01, worst: 0.15 };
     expectWithin(accuracyAfter(clients(10, other), line(10, 0.01), other), close);
     expectWithin(accuracyAfter(clients(25, other), grid(25, 0.01), other), close);

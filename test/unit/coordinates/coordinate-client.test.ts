@@ -21,7 +21,7 @@ function clientWith(changes: Partial<CoordinateConfig> = {}): CoordinateClient {
 
 describe('a coordinate client', () => {
   // Go: TestClient_NewClient
-  it('needs a dimension', () => {
+  it('refuses zero dimensions', () => {
     expect(() => clientWith({ dimensions: 0 })).toThrow(RangeError);
   });
 
@@ -50,7 +50,7 @@ describe('a coordinate client', () => {
   });
 
   // Go: TestClient_Update
-  it('stays where it is put', () => {
+  it('takes the coordinate that is set', () => {
     const client = clientWith();
     const elsewhere: Coordinate = { ...origin, vec: [99, 0, 0] };
     expect(client.set(elsewhere)).toBe('taken');
@@ -74,7 +74,7 @@ describe('a coordinate client', () => {
     expect(client.distanceTo(other)).toBeCloseTo(0.05, 3);
   });
 
-  it('adjusts by nothing when the window is turned off', () => {
+  it('makes no adjustment if the adjustment window is off', () => {
     const client = clientWith({ adjustmentWindow: 0 });
     client.update('node', { ...origin, vec: [0, 0, 0.001] }, 0.1);
     expect(client.coordinate.adjustment).toBe(0);
@@ -111,7 +111,7 @@ describe('the latency filter', () => {
   const filter = (): LatencyFilter => new LatencyFilter(3, 100);
 
   // Go: TestClient_latencyFilter
-  it('gives the median of the last three round trips, of two the longer', () => {
+  it('returns the median of the last three round trips, or the longer of two', () => {
     const latencies = filter();
     const medians = [0.201, 0.2, 0.207, 0.203, 0.1, 0.1].map((rtt) => latencies.sample('a', rtt));
     expect(medians).toEqual([0.201, 0.201, 0.201, 0.203, 0.203, 0.1]);
@@ -135,7 +135,7 @@ describe('the latency filter', () => {
   });
 
   // TestClient_latencyFilter
-  it('is what a client takes round trips through, and forgets nodes in', () => {
+  it('hides one slow round trip from a client, unless the client has forgotten the node', () => {
     const [steady, jumpy, forgetful] = [clientWith(), clientWith(), clientWith()];
     const other: Coordinate = { ...origin, vec: [0, 0, 0.1] };
     for (const client of [steady, jumpy, forgetful]) {
@@ -191,7 +191,7 @@ describe('an invalid coordinate', () => {
     expect(client.resets).toBe(0);
   });
 
-  it('is refused with a negative error or height, which no node can come to have', () => {
+  it('is refused with a negative error or height', () => {
     const client = clientWith();
     expect(client.update('node', { ...origin, error: -1 }, 0.1)).toBe('not-a-coordinate');
     expect(client.update('node', { ...origin, height: -1 }, 0.1)).toBe('not-a-coordinate');
@@ -201,7 +201,7 @@ describe('an invalid coordinate', () => {
 
 describe('a coordinate that has become invalid', () => {
   // Go: TestClient_NaN_Defense
-  it('starts anew, once, and is counted', () => {
+  it('is reset once, and the reset is counted', () => {
     const client = clientWith();
     // Their difference overflows, so no direction can be told.
     client.set({ ...origin, vec: [1e308, 0, 0] });

@@ -48,7 +48,7 @@ describe('a fresh coordinate', () => {
 
 describe('a coordinate', () => {
   // Go: TestCoordinate_Clone
-  it('stays as it was when another is made from it', () => {
+  it('is not changed when another is derived from it', () => {
     const before = structuredClone(here);
     const pushed = applyForce(here, { other: there, forceSeconds: 1 }, flat, random);
     expect(here).toEqual(before);
@@ -68,7 +68,7 @@ describe('a coordinate', () => {
   });
 
   // Go: TestCoordinate_IsCompatibleWith
-  it('is compatible with those of as many dimensions only', () => {
+  it('is compatible only with coordinates of the same dimensions', () => {
     expect(areCompatible(here, there)).toBe(true);
     expect(areCompatible(here, here)).toBe(true);
     expect(areCompatible(here, at(1, 2))).toBe(false);
@@ -99,7 +99,7 @@ describe('a force', () => {
   });
 
   // Go: TestCoordinate_ApplyForce
-  it('raises the height when it pushes and lowers it, never below the least, when it pulls', () => {
+  it('raises the height when it pushes, and lowers it at most to the minimum when it pulls', () => {
     const origin = originCoordinate(raised);
     const other = at(0, 0, 2.9);
     const pushed = applyForce(origin, { other, forceSeconds: 5.3 }, raised, random);
@@ -126,7 +126,7 @@ describe('the distance', () => {
   });
 
   // Go: TestCoordinate_DistanceTo
-  it('counts adjustments, but not when they would leave nothing of it', () => {
+  it('includes the adjustments, unless they would make it negative', () => {
     const shifted = distance({ ...here, adjustment: 0.1 }, { ...there, adjustment: 0.2 });
     expect(shifted).toBeCloseTo(apart + 0.3, 9);
     expect(distance({ ...here, adjustment: -1 }, there)).toBeCloseTo(apart - 1, 9);
@@ -134,7 +134,7 @@ describe('the distance', () => {
   });
 
   // Go: TestCoordinate_DistanceTo
-  it('counts the heights of both, which every path between them climbs and descends', () => {
+  it('includes the heights of both coordinates', () => {
     const raisedDistance = distance({ ...here, height: 0.7 }, { ...there, height: 0.1 });
     expect(raisedDistance).toBeCloseTo(apart + 0.8, 9);
   });
@@ -160,7 +160,7 @@ describe('the distance', () => {
     expect(distance(at(0, 0, 0), at(0, 0, 0.4e-9))).toBe(0);
   });
 
-  it('is the longest duration there is between places that are absurdly far apart', () => {
+  it('is capped at the longest duration for coordinates that are absurdly far apart', () => {
     expect(distance(at(-1e300, 0, 0), at(1e300, 0, 0))).toBe(2 ** 63 / 1e9);
   });
 

@@ -20,7 +20,7 @@ describe('leaving', () => {
   it.each([
     { answering: ['b', 'c'], afterMs: 100 + 40 },
     { answering: ['b'], afterMs: 200 + 40 },
-  ])('holds the death back for members that are behind: $answering answer', (story) => {
+  ])('delays its dead message for members that are behind: $answering answer', (story) => {
     const node = new Harness({ probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
     node.command({ kind: 'leave' });

@@ -81,7 +81,7 @@ describe('a member', () => {
   });
 
   // Go: TestSerf_joinLeave
-  it('that left is forgotten: the one who stayed counts one, and so does the one who left', () => {
+  it('that left is forgotten, so that both nodes count one member', () => {
     const sim = cluster(2, quick);
     sim.leave('n2', { stay: true });
     sim.runUntil(() => ['n1', 'n2'].every((id) => sim.node(id).stats().members === 1));
@@ -208,7 +208,7 @@ describe('a query', () => {
   });
 
   // Go: TestSerf_Query_Filter
-  it('for one of three with a relay factor brings one ack and one answer', () => {
+  it('that selects one of three members and uses relays gets one ack and one answer', () => {
     const sim = cluster(3);
     answering(sim);
     const { came, summary } = ask(sim, ['n1'], 1);

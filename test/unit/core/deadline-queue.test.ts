@@ -48,7 +48,7 @@ describe('the Lamport window', () => {
   const same = (a: string, b: string): boolean => a === b;
   const bytesOf = (item: string): number => item.length;
 
-  it('takes an item once, several at one time, and none from before the window', () => {
+  it('accepts each item once, also several with the same time, and none from before the window', () => {
     const window = new LamportWindow<string>({ size: 4, isSame: same, bytesOf });
     expect(window.add(10, 'a', 11)).toBe(true);
     expect(window.add(10, 'a', 11)).toBe(false);
@@ -57,7 +57,7 @@ describe('the Lamport window', () => {
     expect(window.add(7, 'c', 11)).toBe(true);
   });
 
-  it('takes nothing from before a time that is to be ignored', () => {
+  it('refuses items from before the time given to ignoreBefore', () => {
     const window = new LamportWindow<string>({ size: 4, isSame: same, bytesOf });
     window.ignoreBefore(5);
     expect(window.add(4, 'a', 5)).toBe(false);

@@ -36,7 +36,7 @@ describe('the suspicion timeout', () => {
 });
 
 describe('the push/pull interval', () => {
-  it('stays to 32 nodes, doubles to 64, triples to 128', () => {
+  it('is unchanged up to 32 nodes, doubled up to 64, and tripled up to 128', () => {
     const intervals = [0, 32, 33, 64, 65, 128].map((nodes) => pushPullIntervalMs(1000, nodes));
     expect(intervals).toEqual([1000, 1000, 2000, 2000, 3000, 3000]);
   });

@@ -30,7 +30,7 @@ function hearAround(node: Harness, eventTime: number, queryTime: number): void {
 }
 
 describe('a node that starts with the clocks of an earlier run', () => {
-  it('shows them at once, and sends with them', () => {
+  it('reports those clocks at once, and uses them in its messages', () => {
     const node = new Harness({ startClocks });
     expect(node.engine.clocks).toEqual(startClocks);
     expect(node.engine.checkpoint()).toMatchObject(startClocks);
@@ -44,7 +44,7 @@ describe('a node that starts with the clocks of an earlier run', () => {
     expect(node.engine.clocks).toEqual({ memberTime: 1, eventTime: 1, queryTime: 1 });
   });
 
-  it('takes no event and no query from before, and every one from then on', () => {
+  it('drops older events and queries, and accepts all later ones', () => {
     const node = new Harness({ startClocks });
     hearAround(node, 80, 90);
     expect(told(node)).toEqual(['at 80', 90, 'at 81', 91]);

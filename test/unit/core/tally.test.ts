@@ -10,7 +10,7 @@ const measures = (node: Harness) => node.engine.stats().measures;
 const quiet = { gossipNodes: 0, indirectChecks: 0, streamProbes: false };
 
 describe('the measures of an engine', () => {
-  it('count the claims that were taken, and not those that were old news', () => {
+  it('count accepted claims, but not outdated ones', () => {
     const node = new Harness();
     const claims = () => {
       const { claimsAlive, claimsSuspect, claimsDead } = measures(node);
@@ -31,7 +31,7 @@ describe('the measures of an engine', () => {
     expect(claims()).toEqual([4, 1, 1]);
   });
 
-  it('have how long probes took, and how many were given more time for this node’s own health', () => {
+  it('include the duration of probes, and the number of probes that local health extended', () => {
     const node = new Harness({ ...quiet, probeIntervalMs: 1000, probeTimeoutMs: 500 });
     node.hear('b', alive('b'));
     node.advance(1000, () => node.sentOf('ping').length === 1);
@@ -114,7 +114,7 @@ describe('the measures of an engine', () => {
     expect(measures(node).messageBytesSent.latest).toContain(length);
   });
 
-  it('have how far the coordinate moved, and the round trips that took no time', () => {
+  it('include how far the coordinate moved, and the number of round trips of zero', () => {
     const node = new Harness({ ...quiet, coordinates: true });
     const peer = new Harness({ ...quiet, coordinates: true, name: 'b' });
     node.hear('b', alive('b'));

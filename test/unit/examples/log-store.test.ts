@@ -31,7 +31,7 @@ describe('a store', () => {
     expect(store.read('unknown.0123456789ab', 0).length).toBe(0);
   });
 
-  it('reads in pages, of one record at least', () => {
+  it('returns pages within the byte limit, but always at least one record', () => {
     const store = new Store(directory, 'log-1');
     for (const sequence of [0, 1, 2, 3]) store.append({ producer: 'p', sequence, body: 'é€\n' });
     const line = store.read(store.origin, 0, 1).length;
@@ -62,7 +62,7 @@ describe('a store', () => {
     expect(store.append({ producer: 'q', sequence: 7, body: 'another' })).toBeDefined();
   });
 
-  it('takes of another origin only what follows', () => {
+  it('accepts records of another origin only if they continue its copy without a gap', () => {
     const store = new Store(directory, 'log-1');
     expect(store.take(records(2, 4))).toBe(0);
     expect(store.take(records(0, 3))).toBe(3);
@@ -78,7 +78,7 @@ describe('a store', () => {
     expect(store.take([forged])).toBe(0);
   });
 
-  it('has another origin after each start, and what it had under the old one', () => {
+  it('begins a new origin at each start, and keeps the records of the old one', () => {
     const first = new Store(directory, 'log-1');
     first.append({ producer: 'p', sequence: 0, body: 'x' });
     const second = new Store(directory, 'log-1');
@@ -103,7 +103,7 @@ describe('a store', () => {
     }
   });
 
-  it('trusts nothing behind a broken line', () => {
+  it('ignores all records after a damaged line', () => {
     const path = join(directory, `${other}.log`);
     const [one = '', two = '', three = ''] = records(0, 3).map(lineOf);
     appendFileSync(path, one + two.replace('{', '#') + three);
@@ -153,7 +153,7 @@ describe('a store', () => {
 });
 
 describe('replication, in any order of pages, repeated and from anybody', () => {
-  it('ends with a prefix at every moment and with everything in the end', () => {
+  it('always holds a prefix of the log, and all records in the end', () => {
     const page = fc.record({ from: fc.nat(20), to: fc.nat(20), reopen: fc.boolean() });
     fc.assert(
       fc.property(fc.array(page, { maxLength: 30 }), (pages) => {

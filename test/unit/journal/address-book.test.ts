@@ -21,20 +21,26 @@ function sender(before: readonly Fact[], cause: Cause, after: readonly Fact[] = 
 const gossip: Cause = { kind: 'gossip', via: '10.0.0.2:7946' };
 const stream: Cause = { kind: 'push-pull', via: '10.0.0.2:50000' };
 
-it.each([gossip, stream])('names no member that had left, for a $kind message', (cause) => {
-  const past = [joins('old', 1), leaves('old', 2)];
-  expect(sender(past, cause)).toBeUndefined();
-  expect(sender([...past, joins('new', 3)], cause)).toBe('new');
-  // The news of the sender itself can come a moment after its message.
-  expect(sender(past, cause, [joins('new', 100_001)])).toBe('new');
-});
+it.each([gossip, stream])(
+  'the address book names no member that had left, for a $kind message',
+  (cause) => {
+    const past = [joins('old', 1), leaves('old', 2)];
+    expect(sender(past, cause)).toBeUndefined();
+    expect(sender([...past, joins('new', 3)], cause)).toBe('new');
+    // The news of the sender itself can come a moment after its message.
+    expect(sender(past, cause, [joins('new', 100_001)])).toBe('new');
+  },
+);
 
-it.each([gossip, stream])('names no later owner of the address, for a $kind message', (cause) => {
-  const later = [leaves('old', 200_000), joins('new', 300_000)];
-  expect(sender([joins('old', 1)], cause, later)).toBe('old');
-  expect(sender([], cause, later)).toBeUndefined();
-});
+it.each([gossip, stream])(
+  'the address book names no later owner of the address, for a $kind message',
+  (cause) => {
+    const later = [leaves('old', 200_000), joins('new', 300_000)];
+    expect(sender([joins('old', 1)], cause, later)).toBe('old');
+    expect(sender([], cause, later)).toBeUndefined();
+  },
+);
 
-it('does not take gossip from another port for that of the only member on the machine', () => {
+it('the address book does not take gossip from another port for that of the only member on the machine', () => {
   expect(sender([joins('old', 1)], { kind: 'gossip', via: '10.0.0.2:7947' })).toBeUndefined();
 });

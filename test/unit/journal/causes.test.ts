@@ -30,7 +30,7 @@ function nodeFailed(from: string, cause: Cause): Fact {
 }
 
 describe('the cause of', () => {
-  it('a suspicion says who suspects, and of its end who did', () => {
+  it('a suspicion, and of its refutation, names the accusers', () => {
     expect(causeOf(suspected)).toEqual({ ...probe, by: 'a', accusers: ['a'] });
     const refuted = fact({ kind: 'node-refuted', ...claim(2), cause: gossip });
     expect(causeOf(suspected, confirmed, refuted)).toEqual({ ...gossip, accusers: ['a', 'b'] });
@@ -42,7 +42,7 @@ describe('the cause of', () => {
     expect(causeOf(...facts)).toEqual({ ...gossip, accusers: ['a', 'b'], by: 'c' });
   });
 
-  it('a failure after a timeout keeps what the engine counted', () => {
+  it('a failure after a timeout keeps the engine’s details of the suspicion', () => {
     const cause = causeOf(suspected, nodeFailed('us', ranOut), memberFailed);
     expect(cause).toEqual({ ...ranOut, by: 'us' });
   });
@@ -61,7 +61,7 @@ describe('the cause of', () => {
     expect(cause).toEqual({ ...pushPull, by: 'a', intent: known });
   });
 
-  it('a leave that was taken back is no cause of what comes later', () => {
+  it('a later change does not name a leave that was withdrawn', () => {
     const stayed = fact({ kind: 'member-stayed', statusTime: 8, cause: { ...intent, time: 8 } });
     expect(causeOf(leaving, stayed, nodeFailed('a', gossip), memberFailed)).toEqual({
       ...gossip,
@@ -104,7 +104,7 @@ describe('the cause of', () => {
   });
 });
 
-it('is the same for events, changes of status and the journal', () => {
+it('member$ and status$ report the same cause for a change', () => {
   const view = new MemberView();
   const causes: Cause[] = [];
   view.apply(arrival());

@@ -62,7 +62,7 @@ describe('after a gap', () => {
     ]);
   });
 
-  it('a failed member that was made to leave has not come back before', () => {
+  it('a failed member that was forced to leave is not reported as returned first', () => {
     expect(story([...arrival(), ...failed], [forced])).toMatchObject([
       { kind: 'member-left', forced: true, statusTime: 4 },
     ]);

@@ -59,7 +59,7 @@ describe('a gap in an explanation', () => {
   });
 });
 
-it('keeps a chain short however much happens, its beginning and its end', () => {
+it('an explanation of many steps keeps only its beginning and its end', () => {
   const facts = [...arrival()];
   for (let at = 2; at < 1_000; at += 1) {
     facts.push(fact({ kind: 'suspicion-confirmed', at, incarnation: 1, from: `n${at}` }));
@@ -71,7 +71,7 @@ it('keeps a chain short however much happens, its beginning and its end', () => 
 });
 
 describe('the text', () => {
-  it('has a line a step, with absolute and relative times', () => {
+  it('has one line for each step, with absolute and relative times', () => {
     const told = reasons([...arrival(), suspected(61_000), ...failed(65_200, ranOut)]);
     const [head, ...lines] = explanationText(told, 70_000).split('\n');
     expect(head).toBe('web is failed, as us sees it, since 1970-01-01T00:01:05.200Z (for 4.8 s).');

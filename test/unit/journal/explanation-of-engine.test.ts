@@ -29,7 +29,7 @@ function story(made: RecordedCluster, observer: string, name: string): string {
     .join('\n');
 }
 
-describe('what the engines tell', () => {
+describe('the journal of real engines', () => {
   it('explains a crash, on every node', () => {
     const made = cluster({ profile: { probeTimeoutMs: 300 } });
     made.simulation.crash('n5', { host: true });

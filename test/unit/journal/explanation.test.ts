@@ -272,7 +272,7 @@ describe('a leaving or left member', () => {
     expect(texts(told).at(-1)).toContain('It had announced before that it leaves');
   });
 
-  it('whose leave intent came before itself says so', () => {
+  it('whose leave intent arrived before its join says so', () => {
     const told = reasons([
       fact({ kind: 'node-joined', ...claim(1) }),
       fact({ kind: 'member-joined', memberState: 'leaving', statusTime: 7, cause: consequence }),

@@ -21,14 +21,14 @@ describe('the journal', () => {
     expect(journal.lastIndex).toBe(4);
   });
 
-  it('keeps no more than its bound, the latest', () => {
+  it('keeps only the latest entries, up to its limit', () => {
     const journal = new Journal({ journalEntriesMax: 3 });
     for (const each of [...arrival('a'), ...arrival('b'), ...arrival('c')]) journal.append(each);
     expect(indices(journal.entries)).toEqual([4, 5, 6]);
     expect(journal.lastIndex).toBe(6);
   });
 
-  it('folds what it drops into its base, so that a replay is still the view', () => {
+  it('folds dropped entries into its base, so that a replay still gives the current view', () => {
     const journal = new Journal({ journalEntriesMax: 1 });
     const facts = [...arrival(), ...failure];
     for (const each of facts) journal.append(each);
@@ -69,7 +69,7 @@ describe('the journal', () => {
   });
 });
 
-it('replays entries over a checkpoint', () => {
+it('the journal replays entries over a checkpoint', () => {
   const journal = new Journal();
   for (const each of [...arrival(), ...failure]) journal.append(each);
   const members = replay(journal.since(2), fold(...arrival()).values());

@@ -89,7 +89,7 @@ function journal(): Journal {
   return kept;
 }
 
-it('is in the document, word for word', () => {
+it('OBSERVING.md shows exactly the explanation that the code prints', () => {
   const path = fileURLToPath(new URL('../../../docs/operations/OBSERVING.md', import.meta.url));
   const text = explain(journal(), 'db-2', 'web-1').explain(start + 400_000);
   expect(readFileSync(path, 'utf8')).toContain(`\`\`\`text\n${text}\n\`\`\``);

@@ -15,15 +15,15 @@ it.each([
   [86_380_000, '1 d'],
   [11_100_000, '3 h 5 min'],
   [187_200_000, '2 d 4 h'],
-])('says %d ms as %s', (ms, text) => {
+])('%d ms are written as %s', (ms, text) => {
   expect(durationText(ms)).toBe(text);
 });
 
-it('says when something was, seen from now', () => {
+it('a time is written relative to now', () => {
   expect(agoText(1_000, 5_000)).toBe('4 s ago');
   expect(agoText(6_000, 5_000)).toBe('now');
 });
 
-it('says times in UTC', () => {
+it('an absolute time is written in UTC', () => {
   expect(timeText(Date.UTC(2026, 0, 2, 3, 4, 5, 6))).toBe('2026-01-02T03:04:05.006Z');
 });

@@ -12,7 +12,7 @@ function journalOf(facts: readonly ReturnType<typeof fact>[], journalEntriesMax 
   return journal;
 }
 
-it('lists the changes of all nodes in order, with the names of their sources', () => {
+it('the timeline lists the changes of all nodes in order, with the names of their sources', () => {
   const journal = journalOf([
     fact({ kind: 'node-joined', name: 'db', at: 1, ...claim(1), address }),
     fact({ kind: 'member-joined', name: 'db', at: 1, memberState: 'alive', statusTime: 0 }),
@@ -40,7 +40,7 @@ it('lists the changes of all nodes in order, with the names of their sources', (
   ]);
 });
 
-it('names the tags that changed', () => {
+it('the timeline names the tags that changed', () => {
   const previousTags = new Map([
     ['role', 'web'],
     ['zone', 'eu'],
@@ -54,7 +54,7 @@ it('names the tags that changed', () => {
   expect(changed?.text).toContain('Its tags changed: role=db (was web), no zone (was eu).');
 });
 
-it('leaves out that a node has only opened its registry', () => {
+it('the timeline leaves out that a node has only opened its registry', () => {
   const { tags, ...same } = claim(2);
   const refreshed = { ...same, tags: new Map([...tags, ['rg', '1:abc']]), cause: gossip };
   const journal = journalOf([
@@ -65,13 +65,13 @@ it('leaves out that a node has only opened its registry', () => {
   expect(new Timeline(journal, 'me').read()).toMatchObject([{ index: 1 }]);
 });
 
-it('includes members whose first entries the journal has dropped', () => {
+it('the timeline includes members whose first entries the journal has dropped', () => {
   const left = fact({ kind: 'node-failed', at: 9, incarnation: 1, from: 'db', cause: gossip });
   const journal = journalOf([...arrival('db'), ...arrival('web'), left], 1);
   expect(new Timeline(journal, 'me').read()).toMatchObject([{ name: 'web', index: 5 }]);
 });
 
-it('no longer knows the address of a node that was forgotten or has moved', () => {
+it('the timeline no longer knows the address of a node that was forgotten or has moved', () => {
   const at = (ip: string) => ({ ...claim(1), address: { ip, port: 7946 } });
   const journal = journalOf([
     ...arrival('web'),

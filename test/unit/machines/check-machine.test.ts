@@ -74,21 +74,21 @@ describe('the verdict of a check', () => {
     },
   );
 
-  it('becomes critical after as many bad results in a row as fall says, and not by a flap', () => {
+  it('becomes critical after `fall` bad results in a row, but not after fewer', () => {
     const { actor } = listening();
     expect(report(actor, good, bad, bad, good, bad, bad, bad)).toBe(
       'passing passing passing passing passing passing critical',
     );
   });
 
-  it('warns on the way down if it is asked to', () => {
+  it('can show a warning before it becomes critical', () => {
     const { actor } = listening({ fall: 4, fallToWarning: 2 });
     expect(report(actor, good, bad, bad, good, bad, bad, bad, bad)).toBe(
       'passing passing warning passing passing warning warning critical',
     );
   });
 
-  it('leaves critical after as many good results in a row as rise says', () => {
+  it('leaves critical after `rise` good results in a row', () => {
     const { actor } = listening();
     expect(report(actor, bad, good, bad, good, good)).toBe(
       'critical critical critical critical passing',
@@ -127,8 +127,8 @@ describe('the verdict of a check', () => {
   });
 });
 
-describe('a check that is reported to', () => {
-  it('takes its time to live without a report for a bad result, again and again', async () => {
+describe('a TTL check', () => {
+  it('counts each TTL without a report as a bad result', async () => {
     const { actor, clock } = listening({ fall: 2 });
     report(actor, good);
     await clock.advance(59_999);
@@ -222,7 +222,7 @@ describe('the runs of a check', () => {
     expect(actor.getSnapshot().context.last?.output).toMatch('timed out');
   });
 
-  it('are critical if there is no place to wait for a turn', async () => {
+  it('are critical if the queue for a slot is full', async () => {
     const clock = new ManualClock();
     const machine = checkMachine.provide({
       actors: { turn: fromPromise(() => Promise.reject(new Error('too many wait'))) },
@@ -258,7 +258,7 @@ describe('a check that is critical for long', () => {
     expect(clock.armed).toBe(0);
   });
 
-  it('begins anew when it was good in between', async () => {
+  it('restarts its expiry time after a good result', async () => {
     const outcomes = [bad, bad, good, good, bad, bad, bad, bad];
     const { actor, clock } = running((_, count) => Promise.resolve(outcomes[count - 1] ?? bad), {
       deregisterCriticalAfterMs: 35_000,

@@ -73,7 +73,7 @@ describe('compiling a machine', () => {
       guard: and(['isEither', not('isHard')]),
       results: [false, true, false, false],
     },
-  ])('carries guards combined by $name', ({ guard, results }) => {
+  ])('supports guards combined by $name', ({ guard, results }) => {
     const table = compile(lampWith({ on: { press: { guard, target: 'on' } } }));
     const taken = [1, 9].flatMap((force) =>
       [1, 0].map(
@@ -83,7 +83,7 @@ describe('compiling a machine', () => {
     expect(taken).toEqual(results);
   });
 
-  it('carries an assign of single fields, and leaves the other fields alone', () => {
+  it('supports an assign of single fields, and leaves the other fields alone', () => {
     const table = compile(lampWith({ on: { press: { actions: 'remember' } } }));
     const event = { type: 'press', force: 3 };
     expect(table.step('off', event, start)).toEqual({ target: 'off', facts: [], remembers: true });
@@ -238,13 +238,13 @@ describe('a machine without remember', () => {
       states: { off: { on: { press: { actions: actions as 'lamp-lit' } } } },
     });
 
-  it('is carried, and its context never changes', () => {
+  it('compiles, and its context never changes', () => {
     const table = compile(machineWith('lamp-lit'));
     expect(table.step('off', { type: 'press' }, {})?.remembers).toBe(false);
     expect(table.remember({ count: 1 }, { type: 'press' })).toEqual({ count: 1 });
   });
 
-  it('is refused if it calls for it', () => {
+  it('is refused if a transition uses that action', () => {
     expect(() => compile(machineWith('remember'))).toThrow('a remember that is not implemented');
   });
 });

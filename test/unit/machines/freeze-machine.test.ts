@@ -38,7 +38,7 @@ describe('the freeze of the registry', () => {
     expect(stateOf(actor)).toBe('steady');
   });
 
-  it('lasts while members are suspected, but no longer than its longest', () => {
+  it('lasts while members are suspected, but no longer than its maximum duration', () => {
     const actor = started();
     actor.send({ type: 'failed', at: 0, failed: 4, members: 10 });
     actor.send({ type: 'suspected', at: 10_000 });
@@ -47,7 +47,7 @@ describe('the freeze of the registry', () => {
     expect(thawsAt(actor.getSnapshot().context)).toBe(60_000);
   });
 
-  it('ends at its longest, though failures go on', () => {
+  it('ends after its maximum duration, although failures continue', () => {
     const actor = started();
     for (let at = 0; at < 60_000; at += 5_000) {
       actor.send({ type: 'failed', at, failed: 4, members: 10 });

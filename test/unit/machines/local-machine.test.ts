@@ -78,7 +78,7 @@ describe('the local node', () => {
     },
   );
 
-  it('ignores what does not fit its state', () => {
+  it('ignores events that do not apply to its state', () => {
     expect(lifeOf('leave', 'leave-finished', 'worker-restored')).toEqual(['starting']);
     expect(lifeOf('started', 'leave', 'leave').at(-1)).toBe('leaving');
   });

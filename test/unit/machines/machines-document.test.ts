@@ -34,7 +34,7 @@ describe('the document of the machines', () => {
 });
 
 describe('the drawings of the machines', () => {
-  it('say of every state what it means, and of every change of state what it takes', () => {
+  it('have a description for each state and each transition', () => {
     const followed = followMember({ members: new Map(), status$: never, member$: never }, 'web');
     for (const machine of [lifecycleMachine, followed]) {
       for (const state of Object.values(machine.states)) expect(state.description).toBeTruthy();

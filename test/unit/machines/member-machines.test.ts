@@ -126,7 +126,7 @@ describe('the member table', () => {
   });
 });
 
-describe('the machines in the hands of a user', () => {
+describe('the exported machines', () => {
   it('run as actors', () => {
     const actor = createActor(memberMachine).start();
     actor.send({ type: 'leave-intent', time: 7 });
@@ -136,7 +136,7 @@ describe('the machines in the hands of a user', () => {
     expect(actor.getSnapshot()).toMatchObject({ value: 'leaving', context: { statusTime: 7 } });
   });
 
-  it('take effects for their facts', () => {
+  it('run the actions that a user provides for their facts', () => {
     const heard: string[] = [];
     const machine = nodeMachine.provide({
       actions: {
@@ -152,7 +152,7 @@ describe('the machines in the hands of a user', () => {
     expect(heard).toEqual(['alive at 0']);
   });
 
-  it('live in an actor system of their own making', () => {
+  it('run inside a user’s actor system', () => {
     const types = {} as {
       context: { readonly web: ActorRefFrom<typeof memberMachine>; readonly changes: number };
       events: { readonly type: 'gone' };
@@ -176,7 +176,7 @@ describe('the machines in the hands of a user', () => {
     expect(actor.getSnapshot().context.changes).toBe(1);
   });
 
-  it('can be saved and taken up again', () => {
+  it('can be saved and restored', () => {
     const actor = createActor(nodeMachine).start();
     actor.send({ ...alive, incarnation: 3 });
     const saved: unknown = JSON.parse(JSON.stringify(actor.getPersistedSnapshot()));

@@ -47,7 +47,7 @@ describe('the supervision of the worker', () => {
     expect(actor.getSnapshot().context.backoffMs).toBe(100);
   });
 
-  it('gives up at one loss more than may be restarted within the window', () => {
+  it('gives up when the crashes in the window exceed the limit', () => {
     const actor = running();
     expect([0, 10, 20, 59_999].map((at) => loseAt(actor, at))).toEqual([
       'backing-off',

@@ -20,7 +20,7 @@ describe('an IP', () => {
     ['255.255.255.255', [255, 255, 255, 255]],
     ['::1', [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]],
     ['2001:db8::7', [0x20, 1, 0xd, 0xb8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7]],
-  ])('%s is these bytes, both ways', (text, bytes) => {
+  ])('%s converts to its bytes and back', (text, bytes) => {
     expect([...ipToBytes(text)]).toEqual(bytes);
     expect(ipFromBytes(Uint8Array.from(bytes))).toBe(text);
   });
@@ -59,7 +59,7 @@ describe('an IP', () => {
 });
 
 describe('an address', () => {
-  it('is written as people do', () => {
+  it('is formatted as host and port', () => {
     expect(formatAddress({ ip: '127.0.0.1', port: 7946 })).toBe('127.0.0.1:7946');
     expect(formatAddress({ ip: '::1', port: 7946 })).toBe('[::1]:7946');
     expect(formatAddress({ ip: '::ffff:10.1.2.3', port: 1 })).toBe('10.1.2.3:1');
@@ -74,7 +74,7 @@ describe('an address', () => {
     ['10.0.0.1', false],
     ['0.0.0.0', false],
     ['127.evil.example', false],
-  ])('%s means the own machine: %s', (host, isOwn) => {
+  ])('%s is a loopback address: %s', (host, isOwn) => {
     expect(isLoopback(host)).toBe(isOwn);
   });
 
@@ -101,7 +101,7 @@ describe('a list of CIDR blocks', () => {
     expect(isIpAllowed('11.0.0.1', [])).toBe(true);
   });
 
-  it.each(['10.0.0.0', '10.0.0.0/33', 'ten/8', ''])('has no block %j', (text) => {
+  it.each(['10.0.0.0', '10.0.0.0/33', 'ten/8', ''])('refuses the block %j', (text) => {
     expect(parseCidr(text)).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { noBytes, sameBytes } from '../../../src/model/bytes.ts';
 
-it('compares bytes, taking nil for empty', () => {
+it('the comparison of bytes treats nil as empty', () => {
   expect(sameBytes(Uint8Array.of(1, 2), Uint8Array.of(1, 2))).toBe(true);
   expect(sameBytes(Uint8Array.of(1, 2), Uint8Array.of(1, 3))).toBe(false);
   expect(sameBytes(Uint8Array.of(1, 2), Uint8Array.of(1))).toBe(false);

@@ -10,7 +10,7 @@ const failed = [
 ];
 
 describe('a node that joined', () => {
-  it('is known from then on, and a member when Serf says so', () => {
+  it('is known at once, and becomes a member when Serf reports its join', () => {
     expect(web(arrival()[0] ?? suspected)).toMatchObject({
       nodeState: 'alive',
       memberState: 'none',
@@ -36,7 +36,7 @@ describe('a node that joined', () => {
     });
   });
 
-  it('again is here again, under its new claim and no longer gone', () => {
+  it('again after a failure is alive, with its new incarnation and tags', () => {
     const again = [
       fact({ kind: 'node-joined', at: 4, ...claim(2, 'db') }),
       fact({ kind: 'member-joined', at: 4, memberState: 'alive', statusTime: 0 }),
@@ -136,7 +136,7 @@ describe('any fact', () => {
     expect(before).toEqual(copy);
   });
 
-  it('that only informs leaves the very same record', () => {
+  it('that only informs keeps the same record object', () => {
     const members = fold(...arrival());
     const before = members.get('web');
     const address = { ip: '10.0.0.1', port: 1 };

@@ -23,7 +23,7 @@ describe('a duration in Go’s form', () => {
   });
 
   it.each(['', 'abc', '15', '1x', '1s2', ' 1s', '1s ', '1e3s', '--1s', '.s', '1d'])(
-    '“%s” is none',
+    '“%s” is refused',
     (text) => {
       expect(parseGoDuration(text)).toBeUndefined();
     },

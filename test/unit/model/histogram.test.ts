@@ -8,7 +8,7 @@ const histogramOf = (...values: readonly number[]) => {
 };
 
 describe('a histogram', () => {
-  it('counts a value below the first limit that it does not exceed', () => {
+  it('counts a value in the first bucket whose limit it does not exceed', () => {
     expect(histogramOf(0, 1, 1.5, 10, 11, 99)).toEqual({
       limits: [1, 10],
       counts: [2, 2, 2],

@@ -18,7 +18,7 @@ describe('a seeded generator', () => {
     expect(numbers(4).map(() => randomInteger(random, 1000))).toEqual([601, 448, 852, 669]);
   });
 
-  it('is even, and stays in [0, 1)', () => {
+  it('is uniform, and stays in [0, 1)', () => {
     const random = seededRandom(7);
     const buckets = numbers(10).map(() => 0);
     for (let draw = 0; draw < 10_000; draw += 1) {
@@ -49,7 +49,7 @@ describe('a shuffle', () => {
     for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
-  it('leaves the empty and the single alone', () => {
+  it('leaves an array of no or one item unchanged', () => {
     expect(shuffle([], seededRandom(1))).toEqual([]);
     expect(shuffle(['a'], seededRandom(1))).toEqual(['a']);
   });
@@ -67,7 +67,7 @@ describe('a sample', () => {
     },
   );
 
-  it('finds the acceptable ones, be they ever so few', () => {
+  it('finds the acceptable items, however rare they are', () => {
     const chosen = sample(numbers(10_000), 3, seededRandom(1), (item) => item % 4999 === 4998);
     expect(chosen.toSorted((a, b) => a - b)).toEqual([4998, 9997]);
   });
@@ -83,7 +83,7 @@ describe('a sample', () => {
     for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
-  it('does not look at all of a long list for a few', () => {
+  it('does not scan a whole long list to draw a few items', () => {
     let looks = 0;
     sample(numbers(100_000), 3, seededRandom(1), () => {
       looks += 1;

@@ -14,7 +14,7 @@ describe('the version vector', () => {
     expect([...versionsToBytes(ownVersions)]).toEqual([1, 5, 2, 2, 5, 5]);
   });
 
-  it('survives the way out and in', () => {
+  it('is unchanged after encoding and decoding', () => {
     expect(versionsFromBytes(versionsToBytes(ownVersions))).toEqual(ownVersions);
   });
 

@@ -36,7 +36,7 @@ function wordsIn(texts: readonly string[], pattern: RegExp): ReadonlySet<string>
   );
 }
 
-it('OBSERVING.md has counters by their names', () => {
+it('each counter that OBSERVING.md lists exists in the source', () => {
   const counters = wordsIn(
     sourcesOf('core', 'catalogue', 'workers', 'ports/rpc', 'agent', 'seeds'),
     /readonly (\w+): number;/g,

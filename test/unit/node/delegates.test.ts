@@ -29,7 +29,7 @@ async function verdict(say: () => unknown): Promise<Verdict | undefined> {
 }
 
 describe('the delegates merge and alive', () => {
-  it('are asked about only if they are there, with what holds in their absence', () => {
+  it('are consulted only if they are given, with the configured timeout and fallback verdict', () => {
     const consults = (delegates: Delegates) =>
       resolveOptions({ bind: '127.0.0.1:0', delegates }).runtime.engine.consults;
     expect(consults({})).toEqual({
@@ -91,7 +91,7 @@ describe('the delegates merge and alive', () => {
     { delegates: { timeoutMs: 0 } },
     { delegates: { mergee: () => true } },
     { delegates: 5 },
-  ])('that make no sense are refused: %o', (options) => {
+  ])('that are invalid are refused: %o', (options) => {
     expect(() => resolveOptions({ bind: '127.0.0.1:0', ...(options as object) })).toThrow(
       expect.objectContaining({ code: 'ERR_OPTION' }) as Error,
     );
@@ -113,7 +113,7 @@ describe('the delegate reconnectTimeoutMs', () => {
     return { node, runtime, kept };
   }
 
-  it('is asked when a member fails or leaves, with what would hold otherwise', async () => {
+  it('is called with the default timeout when a member fails or leaves', async () => {
     const asked: unknown[] = [];
     const { runtime, kept } = await keeper((member, defaultMs) => {
       asked.push([member.name, member.status, defaultMs]);
@@ -166,7 +166,7 @@ describe('the delegate reconnectTimeoutMs', () => {
     expect(kept().map(({ name }) => name)).toEqual(['b', 'b']);
   });
 
-  it('is heard of all members, however many fail at once', async () => {
+  it('is applied to 500 members that fail at once, with at most 32 commands pending', async () => {
     const { runtime, kept } = await keeper(() => 5);
     let underWay = 0;
     let mostUnderWay = 0;

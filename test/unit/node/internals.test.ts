@@ -12,7 +12,7 @@ import type { FakeRuntime } from './fake-runtime.ts';
 const delta: OwnerDelta = { owner: 'a', epoch: 1, from: 0, to: 1, entries: [] };
 const ok: RegistrarReply = { ok: true, outputs: [] };
 
-describe('what a node has for its registry', () => {
+describe('the internal interface of a node for its registry', () => {
   const running: FolkmootNode[] = [];
 
   afterEach(async () => {

@@ -7,7 +7,7 @@ import { failed, fakeNode, joined, rejection } from './fake-runtime.ts';
 
 describe('a node that was created', () => {
   // Go: TestSerf_LocalMember
-  it('is in its own members at once, alive, where it listens', async () => {
+  it('lists itself at once as alive, at its bound address', async () => {
     const { node } = await fakeNode();
     expect(node.name).toBe('self');
     expect(node.members.get('self')?.status).toBe('alive');
@@ -180,7 +180,7 @@ describe('a join', () => {
     expect(error.details['failures']).toHaveLength(2);
   });
 
-  it('does not trouble the engine when no host is known', async () => {
+  it('sends no command to the engine if no host name resolves', async () => {
     const { node, runtime } = await fakeNode();
     const error = await rejection(node.join(['no-such-host.invalid']));
     expect(error.code).toBe('ERR_JOIN');
@@ -205,7 +205,7 @@ describe('a join', () => {
 });
 
 describe('commands', () => {
-  it('reach the engine as they were meant', async () => {
+  it('reach the engine with their arguments', async () => {
     const { node, runtime } = await fakeNode();
     expect(await node.forceLeave('known')).toEqual({ known: true });
     expect(await node.forceLeave('nobody', { prune: true })).toEqual({ known: false });
@@ -225,7 +225,7 @@ describe('commands', () => {
     expect(runtime.commands).toEqual([]);
   });
 
-  it('hand on what the engine refuses', async () => {
+  it('reject with the engine’s error', async () => {
     const { node, runtime } = await fakeNode();
     runtime.answer = () => Promise.reject(new FolkmootError('ERR_TIMEOUT', 'not in time'));
     expect((await rejection(node.setTags({}))).code).toBe('ERR_TIMEOUT');
@@ -297,7 +297,7 @@ describe('the lifecycle of a node', () => {
     expect(await node.closed).toEqual({ kind: 'shutdown', hasLeft: false });
   });
 
-  it('has one leave, for which everybody waits', async () => {
+  it('has only one leave, which all callers await', async () => {
     const { node, runtime } = await fakeNode();
     await Promise.all([node.leave(), node.leave(), node[Symbol.asyncDispose]()]);
     await node.leave();

@@ -52,7 +52,7 @@ describe('a recording', () => {
     expect(replay(node.engine.recording()).members).toEqual(node.engine.members);
   });
 
-  it('is a copy: what its owner does to it is of no consequence', () => {
+  it('is a copy, so changing it does not affect the recorder', () => {
     const node = new RecordedNode();
     node.engine.recording().fill(0);
     expect(replay(node.engine.recording()).mismatchAt).toBeUndefined();

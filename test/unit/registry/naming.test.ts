@@ -35,7 +35,7 @@ describe('a service', () => {
     expect(registry.pick('b')?.tags).toEqual(['v1']);
   });
 
-  it('needs no port however it is named, and takes no second object beside the one', async () => {
+  it('needs no port in any form of the call, and refuses two objects of options', async () => {
     const registry = await new FakeNode().open();
     const register = registry.register.bind(registry) as (
       ...given: unknown[]
@@ -50,7 +50,7 @@ describe('a service', () => {
     });
   });
 
-  it('need not be given metadata that its definition can do without', () => {
+  it('needs no metadata if its definition requires none', () => {
     const zoned = defineService('zoned', {
       meta: schemaOf<{ input: { rack?: string }; output: { rack: string } }>(),
     });
@@ -58,7 +58,7 @@ describe('a service', () => {
     expect(use).toBeTypeOf('function');
   });
 
-  it('has metadata of the type that its definition reads, and is given texts', () => {
+  it('is registered with text metadata, and read with the type of its definition', () => {
     const use = (registry: Registry): void => {
       expectTypeOf(registry.resolve('log')[0]!.meta).toEqualTypeOf<ServiceMeta>();
       expectTypeOf(registry.resolve(plain)[0]!.meta).toEqualTypeOf<ServiceMeta>();

@@ -81,7 +81,7 @@ describe('seeds', () => {
     expect(names(seed)).toEqual(['provider=k8s']);
   });
 
-  it('are a list', () => {
+  it('must be a list', () => {
     expect(() => parseSeeds({ seeds: 'peers' as never })).toThrow('Give a list');
   });
 });

@@ -63,7 +63,7 @@ describe('a snapshot file on a real disk', () => {
     expect(replayed(readFileSync(pathOf('s'))).nodes).toEqual({ a: '127.0.0.1:1' });
   });
 
-  it('stays where a symbolic link says', async () => {
+  it('is written at the target of a symbolic link', async () => {
     mkdirSync(pathOf('data'));
     writeFileSync(pathOf('data/s'), 'clock: 7\n'.repeat(200));
     symlinkSync('data/s', pathOf('link'));
@@ -90,7 +90,7 @@ describe('a snapshot file on a real disk', () => {
     expect(replayed(readFileSync(pathOf('s'))).nodes).toEqual({ a: '127.0.0.1:1' });
   });
 
-  it('is cut back and appended to where nothing new can be made', async () => {
+  it('is truncated and appended to if no new file can be created', async () => {
     mkdirSync(pathOf('s.compact')); // In the way of every compaction.
     writeFileSync(pathOf('s.compact/x'), '');
     writeFileSync(pathOf('s'), 'clock: 7\n'.repeat(200));
@@ -114,7 +114,7 @@ describe('a snapshot file on a real disk', () => {
     }
   });
 
-  it('takes thousands of members and gives them back', async () => {
+  it('stores and restores thousands of members', async () => {
     const file = await open('s', { nodesMax: 20_000 });
     for (let index = 0; index < 10_000; index += 1) {
       for (const fact of joined(`node-${index}`, at(index))) file.fact(fact);

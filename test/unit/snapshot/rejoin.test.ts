@@ -8,26 +8,26 @@ import { at } from './world.ts';
 const nodes = new Map(Array.from({ length: 20 }, (_, index) => [`n${index}`, at(index)]));
 const failed = new Map<string, ReturnType<typeof at>>();
 
-it('names every member of the snapshot but this node, each with its address', () => {
+it('the rejoin list names every member of the snapshot but this node, each with its address', () => {
   const targets = rejoinTargets({ nodes, failed }, { self: 'n7', random: seededRandom(1) });
   const named = targets.toSorted((a, b) => a.port - b.port);
   const others = [...nodes].filter(([name]) => name !== 'n7');
   expect(named).toEqual(others.map(([name, address]) => ({ name, ...address })));
 });
 
-it('lists them in a different order for each node', () => {
+it('the rejoin list has a different order on each node', () => {
   const [one, other] = [1, 2].map((seed) => {
     return rejoinTargets({ nodes, failed }, { self: 'n7', random: seededRandom(seed) });
   });
   expect(one).not.toEqual(other);
 });
 
-it('names nobody if this node was alone', () => {
+it('the rejoin list names nobody if this node was alone', () => {
   const alone = { nodes: new Map([['n7', at(7)]]), failed };
   expect(rejoinTargets(alone, { self: 'n7', random: Math.random })).toEqual([]);
 });
 
-it('names the failed members last, the most recent first', () => {
+it('the rejoin list names the failed members last, the most recent first', () => {
   const state = {
     nodes: new Map([['live', at(1)]]),
     failed: new Map([

@@ -52,7 +52,7 @@ describe('a snapshot file', () => {
   }); // TestSnapshotter_leave
 
   // Go: TestSnapshotter_leave_rejoin
-  it('knows them nevertheless where a node is to rejoin after a leave', async () => {
+  it('keeps members and clocks after a leave with rejoinAfterLeave', async () => {
     const world = await openWorld(new MemoryDisk(), { rejoinAfterLeave: true });
     await world.tell(joined('a', at(1)), { memberTime: 100, eventTime: 42, queryTime: 50 });
     world.file.leave();
@@ -105,7 +105,7 @@ describe('a change', () => {
     expect(world.text).toBe('alive: a 127.0.0.1:1\nevent-clock: 40\n');
   });
 
-  it('is written even if nobody looks in but the steps of a busy engine', async () => {
+  it('is written at a later step of a busy engine, even if no timer fires', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)));
     await world.tell(joined('b', at(2)));
@@ -199,7 +199,7 @@ describe('compaction', () => {
     expect(world.text.length).toBeLessThan(4_000);
   });
 
-  it('puts a file that is whole and on the disk in the place of the old one', async () => {
+  it('replaces the old file only with a complete, synced one', async () => {
     const disk = new MemoryDisk({ [path]: '' });
     disk.files.set(path, { id: 'tight', mode: 0o600, bytes: Buffer.alloc(0) });
     const world = await openWorld(disk, { compactBytesMin: 500 });
@@ -219,7 +219,7 @@ describe('compaction', () => {
     expect(disk.files.get(path)?.mode).toBe(0o600);
   });
 
-  it('does not come at every turn for members of long names', async () => {
+  it('is not repeated at every write if members have long names', async () => {
     const world = await openWorld(new MemoryDisk(), { compactBytesMin: 1_000 });
     const name = 'x'.repeat(3_000);
     await world.tell(joined(name, at(1)));
@@ -357,7 +357,7 @@ describe('a disk that fails', () => {
     expect(world.state.nodes).toEqual({ a: '127.0.0.1:1' });
   });
 
-  it('that stops in the middle of reading gives what came before', async () => {
+  it('in the middle of a read still gives the lines before the failure', async () => {
     const disk = new MemoryDisk({ [path]: 'alive: a 127.0.0.1:1\n' });
     const open = disk.open.bind(disk);
     let reads = 0;

@@ -26,7 +26,7 @@ describe('a file that a Go agent left', () => {
     });
   });
 
-  it('when it was compacted gives all of them', () => {
+  it('when it was compacted gives all its members', () => {
     const { nodes, clocks } = replayed(vector('compacted-serf-0.10.2'));
     const numbered = Array.from({ length: 20 }, (_, index) => index + 20);
     expect(nodes).toEqual({
@@ -89,7 +89,7 @@ describe('replay', () => {
     expect({ wholeBytes, tornBytes }).toEqual({ wholeBytes: 24, tornBytes: 21 });
   });
 
-  it('counts what it cannot read, and reads on', () => {
+  it('counts and skips unreadable lines', () => {
     const { nodes, eventTime, warnings } = replaySnapshot(
       lines('event-clock: 5', 'event-clock: x', 'alive: b', '?', '', '!', 'alive: c 10.0.0.1:1'),
       replayOptions,
@@ -128,7 +128,7 @@ describe('replay', () => {
     expect(state.warnings.get('too-many-nodes')).toBe(1);
   });
 
-  it('passes over lines without end in bounded memory', () => {
+  it('skips endless lines in bounded memory', () => {
     const replay = new SnapshotReplay(replayOptions);
     const megabyte = Buffer.alloc(1024 * 1024, 'x');
     replay.push(lines('alive: a 10.0.0.1:1'));

@@ -152,7 +152,7 @@ describe('a compacted snapshot', () => {
     expect(replayed(text.encode(file + writer.take()))).toEqual({ nodes: {}, clocks: [0, 0, 0] });
   });
 
-  it('still says that this node left, in both ways of reading it', () => {
+  it('still records the node’s leave, with and without rejoinAfterLeave', () => {
     for (const rejoinAfterLeave of [false, true]) {
       const writer = fresh('', rejoinAfterLeave);
       tell(writer, joined('a', at(1)));

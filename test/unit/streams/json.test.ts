@@ -56,7 +56,7 @@ describe('in JSON', () => {
     expect(events).toMatchObject([{ members: [{ tags: { role: 'db' } }], previous: [shown.tags] }]);
   });
 
-  it('a line of pino has them too', () => {
+  it('a line of pino shows the same fields', () => {
     let line = '';
     const log = pino({ base: null }, { write: (text: string) => (line = text) });
     const member = viewOf(...arrival()).members.get('web');

@@ -119,7 +119,7 @@ describe('member$', () => {
     expect(view.members.size).toBe(1);
   });
 
-  it('completes at the end, and what comes later is still known', () => {
+  it('completes once at the close, and members still follows later facts', () => {
     const view = new MemberView();
     let completed = 0;
     view.member$.subscribe({ complete: () => (completed += 1) });
@@ -201,7 +201,7 @@ describe('a checkpoint', () => {
     expect(json).toMatchObject({ nodeStateSince: 8, tags: { role: 'web' } });
   });
 
-  it('waits its turn when a subscriber brings it', () => {
+  it('that a subscriber applies waits until the current event is delivered', () => {
     const view = new MemberView();
     view.member$.subscribe(({ members }) => {
       if (members[0]?.name === 'a') view.reset({ members: [] }, 9);
@@ -219,7 +219,7 @@ describe('a checkpoint', () => {
   });
 });
 
-it('stores the facts in its journal before it emits them', () => {
+it('the view stores the facts in its journal before it emits them', () => {
   const journal = new Journal();
   const view = new MemberView({ journal });
   const indices: number[] = [];

@@ -61,7 +61,7 @@ describe('members$', () => {
     expect(states[1]?.[0]).toBe(states[0]?.[0]);
   });
 
-  it('is a value that nobody can change', () => {
+  it('emits immutable values', () => {
     const { view, states } = follow();
     expect(() => (states[0] as Member[]).push()).toThrow(TypeError);
     view.apply(failure('a'));
@@ -99,7 +99,7 @@ describe('members$', () => {
     expect(seen).toEqual([0, 1, 2, 3]);
   });
 
-  it('goes with the operators of RxJS as they are', async () => {
+  it('works with plain RxJS operators', async () => {
     const { view } = follow();
     const statuses: unknown[] = [];
     const status$ = view.members$.pipe(
@@ -123,7 +123,7 @@ describe('members$', () => {
     expect(states.map(words)).toEqual([['a alive', 'b alive']]);
   });
 
-  it('is a store for useSyncExternalStore: a stable snapshot, and who hears of a new one', () => {
+  it('suits useSyncExternalStore: its snapshot is stable, and onChange reports each new one', () => {
     const { view } = follow();
     const { getSnapshot, onChange } = view.members$;
     let calls = 0;

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { ReadOnlyMap } from '../../../src/streams/read-only-map.ts';
 
-it('shows what the map behind it is, at any time', () => {
+it('a read-only map always shows the current entries of its source', () => {
   const map = new Map([['a', 1]]);
   const view = new ReadOnlyMap(map);
   map.set('b', 2);
@@ -15,7 +15,7 @@ it('shows what the map behind it is, at any time', () => {
   expect([...view.entries()]).toEqual([...map.entries()]);
 });
 
-it('offers no way to the map behind it', () => {
+it('a read-only map does not expose its source', () => {
   const map = new Map([['a', 1]]);
   const view = new ReadOnlyMap(map);
   const cast = view as unknown as Map<string, number>;
@@ -29,7 +29,7 @@ it('offers no way to the map behind it', () => {
   expect(map.size).toBe(1);
 });
 
-it('calls forEach as Map does', () => {
+it('a read-only map calls forEach as Map does', () => {
   const calls: unknown[] = [];
   const self = { name: 'self' };
   const visit = function visit(this: unknown, value: number, key: string): void {
@@ -40,7 +40,7 @@ it('calls forEach as Map does', () => {
   expect(calls).toEqual([[self, 1, 'a']]);
 });
 
-it('prints its entries', () => {
+it('a read-only map prints its entries', () => {
   expect(inspect(new ReadOnlyMap(new Map([['a', 1]])))).toContain("'a' => 1");
   expect(new ReadOnlyMap(new Map())[Symbol.toStringTag]).toBe('ReadOnlyMap');
 });

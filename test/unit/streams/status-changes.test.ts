@@ -74,7 +74,7 @@ describe('status$', () => {
     expect(causes).toEqual([{ ...failure[0]?.cause, by: 'db' }]);
   });
 
-  it('is fed when members has been changed, and before member$', () => {
+  it('emits after members has changed, and before member$', () => {
     const view = new MemberView();
     const heard: unknown[] = [];
     view.member$.subscribe(({ kind }) => heard.push(kind));

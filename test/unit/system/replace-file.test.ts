@@ -11,15 +11,18 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { replaceFile } from '../../../src/system/replace-file.ts';
 import { folderUntil } from '../../support/temporary-folder.ts';
 
-it.each(['pipe', 'link'])('what is no file is not replaced, by the name "%s"', async (name) => {
-  const folder = folderUntil(onTestFinished);
-  const pipe = join(folder, 'pipe');
-  execFileSync('mkfifo', [pipe]);
-  symlinkSync(pipe, join(folder, 'link'));
-  await expect(replaceFile(join(folder, name), '{}')).rejects.toThrow('is not a regular file');
-  expect(statSync(pipe).isFIFO()).toBe(true);
-  expect(readdirSync(folder)).toEqual(['link', 'pipe']);
-});
+it.each(['pipe', 'link'])(
+  'replaceFile refuses a named pipe, also through a link: "%s"',
+  async (name) => {
+    const folder = folderUntil(onTestFinished);
+    const pipe = join(folder, 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    symlinkSync(pipe, join(folder, 'link'));
+    await expect(replaceFile(join(folder, name), '{}')).rejects.toThrow('is not a regular file');
+    expect(statSync(pipe).isFIFO()).toBe(true);
+    expect(readdirSync(folder)).toEqual(['link', 'pipe']);
+  },
+);
 
 type Calls = Record<string, (...args: unknown[]) => Promise<unknown>>;
 

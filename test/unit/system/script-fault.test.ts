@@ -22,12 +22,12 @@ it.each([
   ['#!/bin/sh -e\necho\r\n', undefined],
   ['echo\r\n', undefined],
   ['', undefined],
-])('of a script that begins %j says what to mend', (text, fault) => {
+])('scriptFault says what to mend, if anything, in a script that begins with %j', (text, fault) => {
   writeFileSync(path, text);
   expect(scriptFault(path)).toBe(fault);
 });
 
-it('says nothing of what cannot be read', () => {
+it('scriptFault reports nothing for a file that it cannot read', () => {
   expect(scriptFault(join(folder, 'none.sh'))).toBeUndefined();
   expect(scriptFault(folder)).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { processSignals } from '../../../src/system/signals.ts';
 
 describe('signals', () => {
-  it('are heard once when terminal and npm both send them, and again later', () => {
+  it('count once if both the terminal and npm send them, and count again later', () => {
     let now = 0;
     const heard: string[] = [];
     const stop = processSignals(() => now).listen((signal) => heard.push(signal));

@@ -20,7 +20,7 @@ function quiet(nodes: number, options: SimulationOptions = {}) {
 }
 
 describe('a simulated packet', () => {
-  it('arrives as it was sent, from the sender, after the network took its time', () => {
+  it('arrives unchanged after the network’s delay, with its sender’s address', () => {
     const { sim, engines, act } = quiet(2);
     act('n1', pingTo(2, 42));
     sim.run(10);
@@ -34,7 +34,7 @@ describe('a simulated packet', () => {
     expect(packet?.now).toBeGreaterThan(epochMs);
   });
 
-  it('goes sealed when there are keys, and is not understood without them', () => {
+  it('is encrypted if there are keys, and cannot be read without them', () => {
     const key = new Uint8Array(16).fill(7);
     const { sim, engines, act } = quiet(2, { keys: [key], label: 'blue' });
     sim.start({ id: 'stranger', keys: [] });
@@ -86,7 +86,7 @@ describe('a simulated stream', () => {
     return ended[0]?.input;
   }
 
-  it('brings the reply', () => {
+  it('delivers the reply', () => {
     const reply = dialling(2, () => undefined);
     expect(reply).toMatchObject({ kind: 'exchange-replied', exchange: 5 });
     expect(reply).toMatchObject({ message: { kind: 'ack', sequence: 5 } });
@@ -166,7 +166,7 @@ describe('a paused process', () => {
     expect(engines.of('n2').kinds()).toEqual(['start', 'timer', 'packet', 'packet']);
   });
 
-  it('loses what its kernel has no room for', () => {
+  it('loses the packets that overflow its receive buffer', () => {
     const { engines } = paused('draining', { receiveBufferBytes: 1_000 });
     expect(engines.of('n2').kinds()).toEqual(['start', 'packet', 'paused', 'timer']);
   });
@@ -200,7 +200,7 @@ describe('a simulated node', () => {
     expect(engine.steps[1]?.now).toBe(epochMs - 3_600_000 + 700);
   });
 
-  it('starts again with what it knew, or without', () => {
+  it('restarts with or without its earlier state', () => {
     const { sim, engines } = quiet(1);
     sim.crash('n1');
     sim.restart('n1', { memory: 'checkpoint' });
@@ -236,7 +236,7 @@ describe('a check', () => {
     expect(() => act('n1', joined('x', 4))).toThrow(/incarnation fell from 5 to 4/);
   });
 
-  it('finds a view that is not what the facts make it', () => {
+  it('finds a view that disagrees with the facts', () => {
     const { sim, engines, act } = quiet(1);
     act('n1', joined('x', 5));
     engines.of('n1').members.delete('x');
@@ -266,7 +266,7 @@ describe('a check', () => {
     expect(() => sim.run(1)).toThrow(/timer steps without time going on/);
   });
 
-  it('says how to see a failure again', () => {
+  it('says how to reproduce a failure', () => {
     const { sim, engines } = quiet(1, { seed: 4711 });
     engines.of('n1').react = () => {
       throw new RangeError('ouch');
@@ -287,13 +287,13 @@ describe('a check', () => {
 });
 
 describe('virtual time', () => {
-  it('passes without anything happening', () => {
+  it('advances even if nothing is scheduled', () => {
     const { sim } = quiet(0);
     sim.run(86_400_000);
     expect(sim.now).toBe(86_400_000);
   });
 
-  it('is waited for in vain only until the deadline', () => {
+  it('ends a wait at its deadline if the condition never holds', () => {
     const { sim } = quiet(1);
     expect(() => sim.runUntil(() => false, { withinMs: 300, what: 'snow in July' })).toThrow(
       /snow in July did not come true within 300 ms/,
@@ -312,7 +312,7 @@ describe('virtual time', () => {
   });
 });
 
-it('refuses what cannot be', () => {
+it('the simulator refuses impossible operations, and names the cause', () => {
   const { sim } = quiet(1);
   expect(() => sim.start({ id: 'n1' })).toThrow(/id n1 is taken/);
   expect(() => sim.node('n9')).toThrow(/id n9 is not a node/);

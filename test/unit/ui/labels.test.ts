@@ -4,7 +4,7 @@ import { labelsFor } from '../../../ui/labels.ts';
 const size = 0.05;
 const node = (name: string, x: number, y: number) => ({ name, x, y, rttMs: 1 });
 
-it('names nodes that are close together once, on the side where there is room', () => {
+it('the map of nodes names nodes that are close together once, on the side where there is room', () => {
   const east = [node('e1', 0.97, 0.01), node('e2', 0.98, 0), node('e3', 1, 0.02)];
   const labels = labelsFor([node('near', 0.2, -0.3), ...east], [], size);
   expect(labels).toMatchObject([
@@ -15,7 +15,7 @@ it('names nodes that are close together once, on the side where there is room', 
   expect(labels[1]?.x).toBeLessThan(0.97);
 });
 
-it('writes no name over another one, the centre or the text of a ring', () => {
+it('the map of nodes writes no name over another one, the centre or the text of a ring', () => {
   const circle = Array.from({ length: 1_000 }, (_, index) =>
     node(`node-${index}`, Math.cos(index) * (index / 1_000), Math.sin(index) * (index / 1_000)),
   );

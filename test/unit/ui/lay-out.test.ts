@@ -10,7 +10,7 @@ const place = (name: string, ...vec: readonly number[]) => ({
   height: 0.00001,
 });
 
-it('puts the nearest nodes next to the centre, and those in one direction together', () => {
+it('the map of nodes puts the nearest nodes next to the centre, and those in one direction together', () => {
   const places = [
     place('here', 0, 0),
     place('far-1', 0.08, 0.001),
@@ -32,13 +32,13 @@ it('puts the nearest nodes next to the centre, and those in one direction togeth
   expect(rings.map(({ text }) => text)).toContain('50 ms');
 });
 
-it('spreads nodes that are all at the same point', () => {
+it('the map of nodes spreads nodes that are all at the same point', () => {
   const places = Array.from({ length: 1_000 }, (_, index) => place(`node-${index}`, 0, 0));
   const { placed } = layOut(places, 'node-0');
   const quadrants = new Set(placed.map(({ x, y }) => `${x > 0} ${y > 0}`));
   expect(quadrants.size).toBe(4);
 });
 
-it('shows nothing around a node whose coordinate is not known', () => {
+it('the map of nodes shows nothing around a node whose coordinate is not known', () => {
   expect(layOut([place('a', 1)], 'b')).toEqual({ placed: [], rings: [] });
 });

@@ -12,7 +12,7 @@ const instance = (status: string, mode = 'serving') =>
     checks: [{ name: 'a', status }],
   }) as unknown as ShownInstance;
 
-it('lists the worst node first, whatever the names are', () => {
+it('the summary lists the worst node first, whatever the names are', () => {
   const nodes = [
     ['failed'],
     ['alive', instance('critical'), instance('critical')],

@@ -127,7 +127,7 @@ describe('what real agents sent to each other', () => {
     expect(records).toHaveLength(count);
   });
 
-  it('is written back to what reads the same', () => {
+  it('decodes to the same messages after it is encoded again', () => {
     const packets = loadVectors<CaptureVector>('capture-encrypted').filter(
       ({ transport }) => transport === 'udp',
     );
@@ -140,7 +140,7 @@ describe('what real agents sent to each other', () => {
     }
   });
 
-  it('holds for the stream pings of agents, and for the replies that they accepted', () => {
+  it('in stream pings and their replies is read and written as Go does', () => {
     const records = loadVectors<TcpPingVector>('tcp-ping');
     for (const { keys, requestHex, request, replyHex, reply } of records) {
       expect(readStream(requestHex, keys, false)).toEqual(expected(request));

@@ -18,7 +18,7 @@ describe('the digest on the wire', () => {
     expect(toHex(digest.toBytes())).toBe(toHex(expected));
   });
 
-  it('is as long as the message carries', () => {
+  it('has the length that its message carries', () => {
     expect(digestBytes).toBe(limits.catalogueDigestBytes);
   });
 });

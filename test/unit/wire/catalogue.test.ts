@@ -90,14 +90,17 @@ function reasonFor(bytes: Uint8Array): string {
   return decoded.ok ? 'read' : decoded.reason;
 }
 
-describe('messages of the catalogue', () => {
-  it.each(examples)('has the bytes that the protocol says for $name', ({ message, hex }) => {
-    const bytes = fromHex(hex.replaceAll(' ', ''));
-    expect(toHex(codec.encodeSerf(message))).toBe(toHex(bytes));
-    expect(codec.decodeSerf(bytes)).toEqual({ ok: true, value: message });
-  });
+describe('the codec of catalogue messages', () => {
+  it.each(examples)(
+    'writes the bytes that the protocol specifies for $name',
+    ({ message, hex }) => {
+      const bytes = fromHex(hex.replaceAll(' ', ''));
+      expect(toHex(codec.encodeSerf(message))).toBe(toHex(bytes));
+      expect(codec.decodeSerf(bytes)).toEqual({ ok: true, value: message });
+    },
+  );
 
-  it.each(examples)('is truncated wherever it is cut: $name', ({ message }) => {
+  it.each(examples)('reports a message as truncated wherever it is cut: $name', ({ message }) => {
     const bytes = codec.encodeSerf(message);
     for (let end = 1; end < bytes.length; end += 1) {
       expect(reasonFor(bytes.subarray(0, end))).toBe('truncated');

@@ -125,7 +125,7 @@ describe('encryption', () => {
   });
 
   // Go: TestKeyRing_MultiKeyEncryptDecrypt
-  it('by a secondary key is undone until that key is removed', () => {
+  it('by a secondary key can be decrypted until that key is removed', () => {
     const keyring = ring(0, 1, 2);
     const seal = (at: number) =>
       sealPacket(user(28), { ...options, security: { keyring: ring(at), label: '' } });
@@ -140,7 +140,7 @@ describe('encryption', () => {
   // Go: TestEncryptDecryptState
   // Differs from TestEncryptDecryptState: The size of a remote state is not sampled; the rest is
   // asserted.
-  it('of a stream is undone by who has the key, and by nobody else', () => {
+  it('of a stream can be decrypted only with the key', () => {
     const security = { keyring: ring(0), label: '' };
     const bytes = sealStreamBytes(user(30), { security, compression: false, isDialer: true });
     const read = (keyring: Keyring) =>
@@ -171,7 +171,7 @@ describe('a compound', () => {
   const parts = [nack, nack, nack];
 
   // Go: TestMakeCompoundMessage, TestDecodeCompoundMessage
-  it('of three takes two bytes, and two for each, and gives them back', () => {
+  it('of three parts adds two bytes and two for each part, and decodes to those parts', () => {
     const bytes = encodeCompound(parts);
     expect(bytes).toHaveLength(3 * nack.length + 3 * 2 + 2);
     expect(openPacket(bytes, plain)).toMatchObject({ messages: parts.map(() => ({})), drops: [] });
@@ -194,7 +194,7 @@ describe('a compound', () => {
 // Some take tens of megabytes, on cores that other tests want too.
 describe('compression', { timeout: 60_000 }, () => {
   // Go: TestCompressDecompressPayload
-  it('gives back what it was given', () => {
+  it('restores its input on decompression', () => {
     const packed = compress(Buffer.from('testing'));
     const range = { start: 0, end: packed.length, bytesMax: 100 };
     expect(Buffer.from(decompress(packed, range)).toString()).toBe('testing');

@@ -10,7 +10,7 @@ const tagged = (expression: string): readonly Uint8Array[] => [
 ];
 
 describe('the filters of queries', () => {
-  it('mean the same however many there were before, of which the latest are kept', () => {
+  it('match correctly when there are more of them than the cache holds', () => {
     const matcher = new FilterMatcher();
     const subject = { name: 'a', tags: new Map([['role', 'web-7']]) };
     for (let round = 0; round < 2; round += 1) {

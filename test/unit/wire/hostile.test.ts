@@ -30,7 +30,7 @@ const query: Query = {
   payload: null,
 };
 
-describe('what ends a Go process', () => {
+describe('input that crashes a Go process', () => {
   it('an empty part in a compound: is dropped alone, and never written', () => {
     const bytes = fromHex('07030009000000090b81a55365714e6f010b81a55365714e6f02');
     expect(openPacket(bytes, plain)).toMatchObject({

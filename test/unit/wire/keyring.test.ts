@@ -24,7 +24,7 @@ describe('keyring', () => {
     }
   });
 
-  it('changes as key queries ask, and says what came of it', () => {
+  it('applies key queries, and reports their results', () => {
     const ring = new Keyring([first]);
     expect(ring.add(second)).toEqual({ ok: true, changed: true });
     expect(ring.add(second)).toEqual({ ok: true, changed: false });

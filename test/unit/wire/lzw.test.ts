@@ -57,12 +57,12 @@ describe('LZW', () => {
     expect(unpacked).toBe(error === '' ? outputHex : 'refused');
   });
 
-  it('has seen every record', () => {
+  it('is tested against every recorded vector', () => {
     expect(records).toHaveLength(55);
     expect(edges).toHaveLength(17);
   });
 
-  it('has room for every last byte, however badly the data packs', () => {
+  it('restores incompressible data of any length below 600 bytes', () => {
     const noise = (length: number) =>
       Uint8Array.from({ length }, (_, at) => (at * at * 31 + at * 7) & 0xff);
     for (let length = 0; length < 600; length += 1) {
@@ -71,7 +71,7 @@ describe('LZW', () => {
     }
   });
 
-  it('stops at the bound, to the byte', () => {
+  it('stops exactly at its size limit', () => {
     const input = new Uint8Array(5000);
     const packed = encodeLzw(input, plenty) ?? new Uint8Array(0);
     expect(unpack(packed, 5000)).toHaveLength(5000);
@@ -87,7 +87,7 @@ describe('LZW', () => {
     expect(() => decompress(nothing, range)).toThrow('nothing inside');
   });
 
-  it('knows one algorithm only', () => {
+  it('refuses any other algorithm', () => {
     const other = fromHex('0982a4416c676f01a3427566a3000302');
     const range = { start: 0, end: other.length, bytesMax: plenty };
     expect(() => decompress(other, range)).toThrow('compressed data');

@@ -35,13 +35,13 @@ function readOne(bytes: Uint8Array, isOnStream: boolean): unknown {
   return drops.length === 0 && messages.length === 1 ? messages[0] : { messages, drops };
 }
 
-describe('memberlist messages', () => {
+describe('the codec of memberlist messages', () => {
   const records = loadVectors<MessageVector>('memberlist-messages');
   const parts = new Set(['pushNodeState', 'pushPullHeader', 'userMsgHeader', 'compress']);
   const whole = records.filter(({ struct }) => !parts.has(struct));
   const ofStruct = (struct: string) => records.filter((record) => record.struct === struct);
 
-  it('leaves messages as they were written when others follow', () => {
+  it('does not change an encoded message when it writes later ones', () => {
     const messages = Array.from({ length: 200 }, (_, sequence) => {
       const message = { kind: 'ack', sequence, payload: new Uint8Array(40 + sequence) } as const;
       return { message, bytes: encodeMessage(message) };
@@ -92,7 +92,7 @@ describe('memberlist messages', () => {
     }
   });
 
-  it('has seen every record: the compress messages are those of the LZW vectors', () => {
+  it('is tested against every recorded vector but compress, which the LZW tests cover', () => {
     expect(records).toHaveLength(54);
     expect(ofStruct('compress')).toHaveLength(1);
     const checked = ['pushNodeState', 'pushPullHeader', 'userMsgHeader'].flatMap(ofStruct);
@@ -118,7 +118,7 @@ describe('memberlist messages', () => {
   });
 });
 
-describe('compounds', () => {
+describe('the codec of compound messages', () => {
   const records = loadVectors<CompoundVector>('memberlist-compound');
 
   // Go: TestDecodeCompoundMessage_Trunc
@@ -139,7 +139,7 @@ describe('compounds', () => {
     expect(toHex(encodeCompound(parts.map(fromHex)))).toBe(hex);
   });
 
-  it('has seen every record', () => {
+  it('is tested against every recorded vector', () => {
     expect(records).toHaveLength(13);
   });
 

@@ -91,13 +91,13 @@ describe('msgpack reader', () => {
     expect(ok ? bytes.length - reader.position : record.remaining).toBe(record.remaining);
   });
 
-  it('has seen every record: where the codecs differ, the more liberal one counts', () => {
+  it('is tested against every recorded vector, with the newer codec’s result where Go’s codecs differ', () => {
     const seen = new Set(ofNewCodec.map(({ goType, hex }) => `${goType} ${hex}`));
     expect(records).toHaveLength(258);
     expect(records.filter(({ goType, hex }) => !seen.has(`${goType} ${hex}`))).toEqual([]);
   });
 
-  it('keeps integers above 2^53 exact, and gives numbers where they are', () => {
+  it('reads integers above 2^53 exactly as bigints, and safe ones as numbers', () => {
     const read = (hex: string) => new MsgpackReader(fromHex(hex)).uint64();
     expect(read('cf001fffffffffffff')).toBe(Number.MAX_SAFE_INTEGER);
     expect(read('cf0020000000000001')).toBe(9_007_199_254_740_993n);
@@ -148,7 +148,7 @@ describe('msgpack writer', () => {
     }
   });
 
-  it('has seen every record', () => {
+  it('is tested against every recorded vector', () => {
     expect(records).toHaveLength(94);
     expect(records.every((record) => dialectsOf(record).length > 0)).toBe(true);
   });

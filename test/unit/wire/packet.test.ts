@@ -26,7 +26,7 @@ function securityOf({ label, key }: { label: string; key: string | null }): Secu
   return { label, keyring: key === null ? undefined : new Keyring([fromHex(key)]) };
 }
 
-describe('packets', () => {
+describe('the codec of packets', () => {
   const records = loadVectors<PacketVector>('memberlist-packets');
 
   it('seals and opens every recorded packet byte for byte', () => {
@@ -80,7 +80,7 @@ describe('packets', () => {
   });
 
   // Go: TestIngestPacket_ExportedFunc_EmptyMessage, TestHandleCommand
-  it('says why it drops what it cannot open', () => {
+  it('gives the reason when it drops a packet that it cannot open', () => {
     const keyring = new Keyring([new Uint8Array(16)]);
     const closed = { keyring, label: 'blue' };
     const sealed = sealPacket(ping, { security: closed, compression: true, checksum: true });

@@ -37,7 +37,7 @@ interface TagsVector {
   readonly decoded: Readonly<Record<string, string>> | null;
 }
 
-describe('Serf messages', () => {
+describe('the codec of Serf messages', () => {
   const records = loadVectors<MessageVector>('serf-messages');
 
   // Go: TestEncodeMessage
@@ -49,7 +49,7 @@ describe('Serf messages', () => {
     expect(codec.decodeSerf(fromHex(record.hex))).toEqual({ ok: true, value: message });
   });
 
-  it('has seen every record', () => {
+  it('is tested against every recorded vector', () => {
     expect(records).toHaveLength(49);
     expect(records.every((record) => dialectsOf(record).length > 0)).toBe(true);
   });
@@ -82,7 +82,7 @@ describe('Serf messages', () => {
     },
   );
 
-  it('has seen every relay and state', () => {
+  it('is tested against every recorded relay and state', () => {
     expect(relays).toHaveLength(6);
     expect(states).toHaveLength(4);
   });
@@ -134,7 +134,7 @@ describe('Serf messages', () => {
   });
 });
 
-describe('tags', () => {
+describe('the codec of tags', () => {
   const records = loadVectors<TagsVector>('serf-tags');
 
   // What the older codec alone loses by bin is in the file once more as the newer one reads it.
@@ -157,7 +157,7 @@ describe('tags', () => {
     expect(toHex(codec.encodeTags(textMapOf(tags) ?? new Map()))).toBe(hex);
   });
 
-  it('has seen every record', () => {
+  it('is tested against every recorded vector', () => {
     expect(records).toHaveLength(40);
     expect(readable).toHaveLength(38);
     expect(writable).toHaveLength(18);
@@ -197,7 +197,7 @@ describe('filters', () => {
   const matches = (...filters: Uint8Array[]) => codec.matchesFilters(filters, self);
 
   // Go: TestEncodeFilter
-  it.each(records)('writes and reads $hex', ({ hex, value }) => {
+  it.each(records)('are written and read as $hex', ({ hex, value }) => {
     const filter =
       'Tag' in value
         ? ({ kind: 'tag', tag: value.Tag, expression: value.Expr } as const)
@@ -206,7 +206,7 @@ describe('filters', () => {
     expect(readFilter(fromHex(hex))).toEqual(filter);
   });
 
-  it('has seen every record', () => {
+  it('are tested against every recorded vector', () => {
     expect(records).toHaveLength(5);
   });
 
@@ -220,7 +220,7 @@ describe('filters', () => {
     expect(matches(nodes('node-a'), tag('role', 'db'))).toBe(false);
   });
 
-  it('finds an expression anywhere in a tag, in RE2, a missing tag being empty', () => {
+  it('find an RE2 expression anywhere in a tag, and treat a missing tag as empty', () => {
     expect(matches(tag('role', 'front'))).toBe(true);
     expect(matches(tag('role', '^front'))).toBe(false);
     expect(matches(tag('role', '(?i)WEB-\\w+\\z'))).toBe(true);
@@ -238,7 +238,7 @@ describe('filters', () => {
     }
   });
 
-  it('finishes an expression that would take a backtracker years', () => {
+  it('finish an expression that would take a backtracking engine years', () => {
     const victim = { name: 'n', tags: new Map([['role', `${'a'.repeat(500)}!`]]) };
     for (const expression of [
       '(a+)+$',
@@ -255,7 +255,7 @@ describe('filters', () => {
     }
   });
 
-  it('measures an expression before it builds it, and takes what people write', () => {
+  it('match nothing if an expression would compile to a huge program, and accept usual expressions', () => {
     expect(expressionSize('^web-(a|b)[0-9]{1,3}\\.example$')).toBeLessThan(50);
     expect(expressionSize('a{1000}')).toBeGreaterThan(1000);
     expect(expressionSize('((a{10}){10}){10}')).toBeGreaterThan(1000);

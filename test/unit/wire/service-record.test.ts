@@ -158,7 +158,7 @@ describe('the bytes of a service record', () => {
     ['a weight with a fraction', { weight: 0.5 }],
     ['more than an entry may have', { zone: 'z'.repeat(4096) }],
     ['too many tags', { tags: Array.from({ length: 4_097 }, () => '') }],
-  ])('are refused to %s', (_, change) => {
+  ])('are not written for %s', (_, change) => {
     expect(() => encodeServiceRecord({ ...record, ...change })).toThrow(RangeError);
     expect(toHex(encodeServiceRecord(record))).toBe(recordHex);
   });
@@ -177,7 +177,7 @@ describe('the outputs of checks', () => {
     }
   });
 
-  it('say of a check that has not run yet that it has not', () => {
+  it('mark a check that has not run yet', () => {
     const waiting = { ...output, ranAt: undefined };
     expect(decodeCheckOutputs(encodeCheckOutputs([waiting]))).toEqual([waiting]);
   });

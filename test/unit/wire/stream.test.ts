@@ -62,7 +62,7 @@ function readByteByByte(bytes: Uint8Array, security: Security, isDialer: boolean
 }
 
 // Some take tens of megabytes, on cores that other tests want too.
-describe('streams', { timeout: 60_000 }, () => {
+describe('the codec of streams', { timeout: 60_000 }, () => {
   const records = loadVectors<StreamVector>('memberlist-streams');
 
   // Go: TestTCPPushPull, TestEncryptDecryptState
@@ -155,7 +155,7 @@ describe('streams', { timeout: 60_000 }, () => {
     expect(failure(reply, { keyring, label: 'red' }, true)).toEqual(['undecryptable', false]);
   });
 
-  it('does not wait for more than an envelope holds', () => {
+  it('reports a truncated message inside an envelope, instead of waiting for more', () => {
     const header = Uint8Array.of(6, 0x81, ...fromHex('a54e6f646573'), 5);
     for (const compression of [true, false]) {
       const options = { security: { keyring, label: '' }, compression, isDialer: true };
@@ -165,7 +165,7 @@ describe('streams', { timeout: 60_000 }, () => {
     expect(read(header, plain, false).kind).toBe('more');
   });
 
-  it('takes nothing behind an empty envelope for a part of it', () => {
+  it('does not read the bytes after an empty envelope as its content', () => {
     const security = { keyring, label: '' };
     const expected = { kind: 'failed', reason: 'undecryptable' };
     for (const behind of ['', '00', '01']) {

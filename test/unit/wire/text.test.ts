@@ -6,7 +6,7 @@ import { fromHex, toHex } from './vectors.ts';
 
 const decode = (hex: string) => codec.decodeText(fromHex(hex));
 
-describe('text', () => {
+describe('the codec of text', () => {
   it('reads and writes UTF-8', () => {
     for (const text of [
       '',

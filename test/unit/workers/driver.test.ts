@@ -101,7 +101,7 @@ describe('the driver', () => {
     expect(a.heard).toEqual(['fact x', 'answered 3', 'note n', 'fact y', 'name lost']);
   });
 
-  it('carries an exchange there and back', async () => {
+  it('sends the request of an exchange, and delivers its reply', async () => {
     const [a, b] = [await node({ security: secret(1) }), await node({ security: secret(1) })];
     b.engine.react = answerPings;
     perform(a, [exchange(b.address, { exchange: 9, request: ping(42) })]);
@@ -114,7 +114,7 @@ describe('the driver', () => {
     expect(b.driver.stats().streamsServed).toBe(1);
   });
 
-  it('says nothing of an exchange without reply that went well', async () => {
+  it('reports nothing for a successful exchange that expects no reply', async () => {
     const [a, b] = [await node(), await node()];
     b.engine.react = (input) =>
       input.kind === 'stream-request'
@@ -206,7 +206,7 @@ describe('the driver', () => {
   });
 
   // Go: TestHandleConn_NilConnAfterRemoveLabelHeaderFromStream
-  it('bounds the streams it serves, and lets go of those that say nothing', async () => {
+  it('limits the streams that it serves, and closes silent ones', async () => {
     const [a, b] = [await node(), await node({ streamTimeoutMs: 80 })];
     let closed = 0;
     const quiet: ConnectionListener = {

@@ -81,7 +81,7 @@ export function describeTransport(name: string, subjectOf: () => TransportSubjec
       return { transport, address, packets, accepted };
     }
 
-    it('opens twice on free ports, each its own', async () => {
+    it('gets a different free port each time it is opened', async () => {
       const [a, b] = [await station(), await station()];
       expect(a.address.ip).toBe(subject.ip);
       expect(a.address.port).toBeGreaterThan(0);
@@ -113,7 +113,7 @@ export function describeTransport(name: string, subjectOf: () => TransportSubjec
       expect([...received.bytes]).toEqual([1, 2, 3]);
     });
 
-    it('shrugs off packets to nobody, and packets that are too large', async () => {
+    it('survives packets to a closed port, and packets that are too large', async () => {
       const [a, b] = [await station(), await station()];
       await b.transport.close();
       const c = await station();
@@ -160,7 +160,7 @@ export function describeTransport(name: string, subjectOf: () => TransportSubjec
       expect(Buffer.concat(back.chunks).equals(bytes)).toBe(true);
     });
 
-    it('lets a peer that has ended still be answered', async () => {
+    it('can still answer a peer that has half-closed its stream', async () => {
       const [a, b] = [await station(), await station()];
       const reply = new Recorder();
       const dialled = a.transport.dial(b.address, reply);

@@ -103,7 +103,7 @@ describe('query', () => {
     expect(cli.backend.asked).toEqual([]);
   });
 
-  it('says what the agent says when it refuses', async () => {
+  it('prints the agent’s error if the agent refuses', async () => {
     cli.backend.refusal = 'not now';
     const { exitCode, err } = await cli.run('query a');
     expect({ exitCode, err }).toEqual({ exitCode: 1, err: 'Error sending query: not now\n' });
@@ -156,7 +156,7 @@ describe('reachability', () => {
     expect(Number(seconds)).toBeGreaterThanOrEqual(5);
   });
 
-  it('names those that did not answer, and what to look at', async () => {
+  it('names the members that did not answer, and gives troubleshooting tips', async () => {
     cli.backend.answer$ = of(ack('b'));
     const { exitCode, err } = await cli.run('reachability');
     expect(exitCode).toBe(1);
@@ -226,13 +226,13 @@ describe('monitor', () => {
     );
   });
 
-  it('refuses a level that there is not', async () => {
+  it('refuses an unknown log level', async () => {
     const err =
       'Error starting monitor: Unknown log level: BOGUS: give trace, debug, info, warn or err\n';
     expect(await cli.run('monitor -log-level bogus')).toEqual({ exitCode: 1, out: '', err });
   });
 
-  it('ends with 1 when the agent goes', async () => {
+  it('exits with 1 when the agent ends', async () => {
     const line$ = new Subject<string>();
     cli.backend.line$ = line$;
     const running = cli.run('monitor');

@@ -10,7 +10,7 @@ const report = {
   isSettled: true,
 };
 
-it('shows each difference in a line, with how long it has lasted', () => {
+it('folkmoot compare shows each difference in a line, with how long it has lasted', () => {
   const place = { service: 'api', address: '::1', since: 1_000, fields: {} };
   const fields = { tags: { from: ['v1'], to: [] }, status: { from: 'passing', to: 'critical' } };
   const differences: readonly LastingDifference[] = [
@@ -26,7 +26,7 @@ it('shows each difference in a line, with how long it has lasted', () => {
   ]);
 });
 
-it('says how much it has compared when all agree', () => {
+it('folkmoot compare says how much it has compared when all agree', () => {
   const text = compareText({ ...report, differences: [] }, names, 0);
   expect(text).toBe('gossip and consul:// agree: 3 instances.');
   const nothing = { ...report, instances: { from: 0, to: 0 }, differences: [] };

@@ -67,13 +67,13 @@ describe('an event in a pipe', () => {
         String.raw`Members: []interface {}{map[interface {}]interface {}{"Addr":[]uint8{0x7f, 0x0, 0x0, 0x1}, "DelegateCur":5, "DelegateMax":5, "DelegateMin":2, "Name":"n1", "Port":0x69e6, "ProtocolCur":2, "ProtocolMax":5, "ProtocolMin":1, "Status":"alive", "Tags":map[interface {}]interface {}{"x":"a \"b\"", "y":"ü\n\""}}}`,
       ],
     ],
-  ])('is what Go prints of it', (event, fields) => {
+  ])('is printed as Go prints it', (event, fields) => {
     expect(goEventText(event)).toBe(`${['Event Info:', ...fields].join('\n\t')}\n`);
   });
 });
 
 describe('an event on a terminal', () => {
-  it('can be read', () => {
+  it('shows its payload and members as readable text', () => {
     expect(eventText(user('e1', 'abc'))).toContain('\tPayload: "abc"\n');
     expect(eventText({ kind: 'member-join', members: [member] })).toBe(
       'Event Info:\n\tEvent: "member-join"\n\tMember: n1  127.0.0.1:27110  alive  x=a "b",y=ü?"\n',

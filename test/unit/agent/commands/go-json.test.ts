@@ -23,7 +23,7 @@ describe('JSON as Go writes it', () => {
     ]);
   });
 
-  it('escapes what HTML and scripts would trip over', () => {
+  it('escapes the characters that are special in HTML and scripts', () => {
     expect(goJson('<a href="&">\u2028\t')).toBe(
       String.raw`"\u003ca href=\"\u0026\"\u003e\u2028\t"`,
     );
@@ -35,7 +35,7 @@ describe('JSON as Go writes it', () => {
     expect(goJson(Buffer.from('plain'))).toBe('"plain"');
   });
 
-  it('closes empty lists and maps at once', () => {
+  it('writes empty lists and maps on one line', () => {
     expect(goJson([])).toBe('[]');
     expect(goJson(new Map([['a', new Map()]]))).toBe('{\n  "a": {}\n}');
     expect(goJson([null, true, ['x']])).toBe('[\n  null,\n  true,\n  [\n    "x"\n  ]\n]');

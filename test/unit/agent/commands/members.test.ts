@@ -160,7 +160,7 @@ describe('members -watch', () => {
     expect(out.match(/^web-1/gm)).toHaveLength(2);
   });
 
-  it('draws in place on a terminal, as many as fit, and gives the screen back', async () => {
+  it('redraws the rows that fit in place on a terminal, and restores the screen', async () => {
     await using shown = await openCli({
       terminal: { rows: () => 4, columns: () => 80, colour: false },
     });
@@ -175,7 +175,7 @@ describe('members -watch', () => {
     expect(out.endsWith('\u001b[?1049l')).toBe(true);
   });
 
-  it('ends with 1 when the agent goes', async () => {
+  it('exits with 1 when the agent ends', async () => {
     const running = cli.run('members -watch');
     await waitFor(() => cli.out.includes('web-1'), { describe: 'the list is shown' });
     await cli.server.close();

@@ -51,7 +51,7 @@ describe('event', () => {
     expect(cli.backend.asked).toEqual(['event deploy 2 true', 'event -x 9 true']);
   });
 
-  it('says what the agent says when it refuses', async () => {
+  it('prints the agent’s error if the agent refuses', async () => {
     cli.backend.refusal = 'too large';
     const err = 'Error sending event: too large\n';
     expect(await cli.run('event a')).toEqual({ exitCode: 1, out: '', err });
@@ -127,7 +127,7 @@ describe('join', () => {
 });
 
 describe('keygen', () => {
-  it.each(['keygen -bogus', 'version -bogus'])('refuses what is no flag: %s', async (line) => {
+  it.each(['keygen -bogus', 'version -bogus'])('refuses an unknown flag: %s', async (line) => {
     const { exitCode, out, err } = await cli.run(line);
     expect({ exitCode, out }).toEqual({ exitCode: 1, out: '' });
     expect(err).toContain("unknown option '--bogus'");
@@ -184,7 +184,7 @@ describe('keys', () => {
     expect(err.slice(reasons.length)).toMatch(new RegExp(`^${remedy}.*\n$`));
   });
 
-  it('show what members say without what would move a cursor', async () => {
+  it('print the members’ messages without control characters', async () => {
     const messages = new Map([['a\u001b[2J', 'b\nc\u0007']]);
     cli.backend.keyReport = { ...answers, messages };
     expect((await cli.run('keys -list')).err).toBe('a: b?c?\n');
@@ -289,7 +289,7 @@ describe('an agent that cannot be asked', () => {
     expect(err).toMatch(/^Error connecting to Serf agent: .*Check that an agent runs there/);
   });
 
-  it('wants its auth key, by flag or environment', async () => {
+  it('without an auth key answers once a flag or the environment gives the key', async () => {
     await using guarded = await openCli({ authKey: 's3cret' });
     const refused = await guarded.run('leave');
     expect(refused.exitCode).toBe(1);
@@ -307,7 +307,7 @@ describe('an agent that cannot be asked', () => {
     expect((await asked.run(`info -rpc-auth=wrong -rpc-addr=${address}`)).exitCode).toBe(1);
   });
 
-  it('is left alone when interrupted', async () => {
+  it('because it hangs lets an interrupt end the command with 130', async () => {
     cli.backend.join = () => new Promise(() => undefined);
     const running = cli.run('join 10.0.0.1');
     await waitFor(() => cli.server.stats.connections === 1, { describe: 'it is connected' });

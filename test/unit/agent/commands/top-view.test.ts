@@ -42,7 +42,7 @@ it.each([
   [24, 80],
   [60, 120],
   [200, 300],
-])('fits into a window of %i lines and %i columns', (rows, columns) => {
+])('the screen of top fits into a window of %i lines and %i columns', (rows, columns) => {
   const lines = textIn(rows, columns).split('\n');
   expect(lines.length).toBeLessThan(rows);
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(columns);
@@ -51,16 +51,19 @@ it.each([
 it.each([
   [16, 60],
   [24, 80],
-])('has the worst service and the latest cause on %i lines of %i columns', (rows, columns) => {
-  const text = textIn(rows, columns).replaceAll(/\s+/g, ' ');
-  expect(text).toMatch(/down service-0 0\/60 db-1: http critical.*failed evil\? Its connections/);
-});
+])(
+  'the screen of top has the worst service and the latest cause on %i lines of %i columns',
+  (rows, columns) => {
+    const text = textIn(rows, columns).replaceAll(/\s+/g, ' ');
+    expect(text).toMatch(/down service-0 0\/60 db-1: http critical.*failed evil\? Its connections/);
+  },
+);
 
-it('does not fail in a window that nothing fits into', () => {
+it('the screen of top does not fail in a window that nothing fits into', () => {
   expect(textIn(1, 1)).toBe('…\n…');
 });
 
-it('says how the cluster is, in lines without control characters', () => {
+it('the screen of top shows the state of the cluster in lines without control characters', () => {
   const text = topText(record, { colour: false });
   expect(text).toContain('14:03:00  web-1 sees 100 members: 90 alive, 1 suspect, 9 failed');
   expect(text).toContain('60 services: 1 down, 59 passing');
@@ -71,12 +74,12 @@ it('says how the cluster is, in lines without control characters', () => {
   expect(text).not.toMatch(/[\u0000-\u0009\u000B-\u001F]/);
 });
 
-it('says how many rows did not fit', () => {
+it('the screen of top says how many rows did not fit', () => {
   const text = topText(record, { colour: false, window: { rows: 24, columns: 80 } });
   expect(text).toMatch(/Members in trouble \(\d of 10\)\n[^]*Services \(\d+ of 60\)\n/);
 });
 
-it('says that there is no registry, or no service, and why services of failed members are kept', () => {
+it('the screen of top says that there is no registry, or no service, and why services of failed members are kept', () => {
   const { services: _, ...without } = record;
   const textOf = (other: TopRecord) => topText(other, { colour: true });
   expect(textOf({ ...without, worst: [] })).toContain('This agent has no registry');
@@ -85,7 +88,7 @@ it('says that there is no registry, or no service, and why services of failed me
   expect(textOf({ ...record, freeze: 'Too many failed.' })).toContain('\nToo many failed.\n');
 });
 
-it('lets no name reverse the text direction of its line', () => {
+it('the screen of top lets no name reverse the text direction of its line', () => {
   const text = topText({ ...record, observer: 'web\u202E1' }, { colour: false });
   expect(text).toContain('web?1 sees');
 });

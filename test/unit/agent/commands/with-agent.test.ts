@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { openCli } from './cli.ts';
 
 it.each(['doctor', 'why a', 'top', 'watch api'])(
-  'says for %s how a program opens an RPC port, if nothing listens',
+  '%s explains how a program opens an RPC port, if nothing listens',
   async (line) => {
     await using cli = await openCli();
     await cli.server.close();

@@ -19,7 +19,7 @@ describe('completion', () => {
   });
 
   it.each(['', ' tcsh', ' bash zsh'])(
-    'wants one shell that it knows: `completion%s`',
+    'refuses anything but one known shell: `completion%s`',
     async (rest) => {
       let err = '';
       const host = {

@@ -23,7 +23,7 @@ describe('flags', () => {
   });
 
   // Go: TestAgent_UnmarshalTags, TestAppendSliceValueSet
-  it('that can be repeated add up, commas and all', () => {
+  it('that can be repeated accumulate their values, and are not split at commas', () => {
     const config = flags(
       '-join=a',
       '-join',
@@ -53,19 +53,19 @@ describe('flags', () => {
     });
   });
 
-  it('end where an argument is no flag; what follows is not looked at', () => {
+  it('end at the first argument that is not a flag, and the rest is ignored', () => {
     expect(flags('-replay', 'false', '-node=a')).toEqual({ replayOnJoin: true });
     expect(flags('--', '-node=a')).toEqual({});
     expect(parseAgentFlags(['-replay', 'false', '-node=a']).ignored).toEqual(['false', '-node=a']);
     expect(parseAgentFlags(['-replay']).ignored).toEqual([]);
   });
 
-  it('name files and directories in one order', () => {
+  it('keep the order of configuration files and directories', () => {
     const { files } = parseAgentFlags(['-config-file=b', '-config-dir', 'a', '-config-file=c']);
     expect(files).toEqual(['b', 'a', 'c']);
   });
 
-  it('that an unset variable of a shell left empty say nothing, but for a path', () => {
+  it('with an empty value are ignored, but an empty path is refused', () => {
     expect(parseAgentFlags(['-retry-interval=']).flags).toEqual([]);
     const text = /^-config-file: it has no path\. Write -config-file=/;
     expect(() => parseAgentFlags(['-config-file='])).toThrow(text);
@@ -166,7 +166,7 @@ describe('the environment', () => {
     expect(() => read({ FOLKMOOT_REGISTRY: '2' })).toThrow(/^FOLKMOOT_REGISTRY: "2" is neither/);
   });
 
-  it('may come from files whose lines end in one way or the other', () => {
+  it('may come from files with Unix or Windows line endings', () => {
     expect(read({ FOLKMOOT_RPC_AUTH: 'secret\n', FOLKMOOT_PROTOCOL: '5\r\n' })).toEqual({
       rpcAuth: 'secret',
       protocol: 5,
@@ -181,7 +181,7 @@ describe('the environment', () => {
     ['FOLKMOOT_TAG', 'FOLKMOOT_TAGS'],
     ['FOLKMOOT_SNAPSHOT', 'FOLKMOOT_SNAPSHOT_PATH'],
     ['FOLKMOOT_KEYRING_FLIE', 'FOLKMOOT_KEYRING_FILE'],
-  ])('says that %s is none, and that %s may be meant', (name, meant) => {
+  ])('warns of the unknown variable %s, and suggests %s', (name, meant) => {
     expect(unknownVariables({ [name]: 'x', OTHER: 'y' })).toEqual([
       `There is no variable ${name}: it has no effect. Did you mean ${meant}?`,
     ]);

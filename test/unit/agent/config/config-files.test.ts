@@ -57,7 +57,7 @@ describe('configuration on the disk', () => {
     expect(sources.map(({ config }) => config.nodeName)).toEqual(['a', 'b']);
   });
 
-  it('is warned of where a name looks like one that is read', async () => {
+  it('causes a warning for a skipped file such as b.JSON or c.json.txt', async () => {
     await put('a.json', {});
     await put('b.JSON', {});
     await put('c.json.txt', {});

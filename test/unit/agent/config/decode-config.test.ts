@@ -32,7 +32,7 @@ describe('a file of configuration', () => {
     }
   });
 
-  it('may write its keys in any case, and null for nothing', () => {
+  it('accepts keys in any letter case, and treats null as absent', () => {
     expect(decode({ NODE_NAME: 'a', Bind: null })).toEqual({ nodeName: 'a' });
   });
 

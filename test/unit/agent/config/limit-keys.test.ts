@@ -38,7 +38,7 @@ describe('the keys for limits', () => {
     expect(node.limits).toMatchObject({ [limit]: max });
   });
 
-  it('take 0 where that is a value', async () => {
+  it('accept 0 where it has a meaning', async () => {
     const { node } = await resolveWith('leave_propagate_delay', 'leavePropagateDelayMs', 0);
     expect(node.limits).toMatchObject({ leavePropagateDelayMs: 0 });
   });
@@ -58,7 +58,7 @@ describe('the keys for limits', () => {
     );
   });
 
-  it('say what they do', () => {
+  it('each have a help text', () => {
     expect(Object.values(configKeys).filter(({ help }) => help === '')).toEqual([]);
   });
 

@@ -49,13 +49,13 @@ describe('files', () => {
     });
   });
 
-  it('leave what they were made from as it was', () => {
+  it('are merged without changing the inputs', () => {
     const first = { startJoin: ['a'], tags: new Map([['a', '1']]) };
     mergeConfig(first, { startJoin: ['b'], tags: new Map([['b', '2']]) });
     expect(first).toEqual({ startJoin: ['a'], tags: new Map([['a', '1']]) });
   });
 
-  it('that switch something off are heard as long as none switches it on', () => {
+  it('can switch a setting off only if no other file switches it on', () => {
     expect(mergeConfig({ enableCompression: false })).toEqual({ enableCompression: false });
     expect(mergeConfig({ replayOnJoin: true }, { replayOnJoin: false })).toEqual({
       replayOnJoin: true,

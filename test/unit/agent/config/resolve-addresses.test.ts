@@ -30,7 +30,7 @@ describe('the address to listen on', () => {
     );
   });
 
-  it('is the first of an interface that is of use beyond one wire', async () => {
+  it('is the first address of the interface that is not link-local', async () => {
     const { node, notices } = await resolve({ interface: 'eth0', bind: ':1234' });
     expect(node.bind).toBe('10.0.0.5:1234');
     expect(notices).toEqual(["Using interface 'eth0' address '10.0.0.5'"]);
@@ -42,7 +42,7 @@ describe('the address to listen on', () => {
     );
   });
 
-  it('is refused in words while the system does not list its interfaces', async () => {
+  it('is refused with a clear message if the system does not list its interfaces', async () => {
     const interfaces = (): never => {
       throw new Error('too many open files');
     };
@@ -52,16 +52,13 @@ describe('the address to listen on', () => {
     await expect(refused).rejects.toSatisfy((error) => FolkmootError.is(error));
   });
 
-  it.each(['bind', 'rpcAddr', 'httpAddr'])(
-    'of %s is refused as link-local, if it is',
-    async (key) => {
-      await expect(resolve({ [key]: '[fe80::5%eth0]:80' })).rejects.toThrow(
-        "'fe80::5%eth0' is a link-local IPv6 address",
-      );
-    },
-  );
+  it.each(['bind', 'rpcAddr', 'httpAddr'])('of %s is refused if it is link-local', async (key) => {
+    await expect(resolve({ [key]: '[fe80::5%eth0]:80' })).rejects.toThrow(
+      "'fe80::5%eth0' is a link-local IPv6 address",
+    );
+  });
 
-  it('is not the one to advertise, which has Serf’s port unless it has its own', async () => {
+  it('does not lend its port to the advertised address, which defaults to 7946', async () => {
     const { node } = await resolve({ bind: '127.0.0.1:1234', advertise: '10.0.0.1' });
     expect(node.advertise).toBe('10.0.0.1:7946');
     expect((await resolve({ advertise: 'a.example:55' })).node.advertise).toBe('10.0.0.9:55');

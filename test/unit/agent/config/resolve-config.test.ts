@@ -12,7 +12,7 @@ import { network, resolve } from './resolve-stage.ts';
 
 const key = Buffer.alloc(32, 7).toString('base64');
 
-it('reads every key that there is', async () => {
+it('resolving a configuration reads every key', async () => {
   const read = new Set<string | symbol>();
   const config = new Proxy<AgentConfig>(
     // What some of the others are read with.
@@ -31,8 +31,8 @@ it('reads every key that there is', async () => {
   expect(Object.keys(configKeys).filter((name) => !read.has(name))).toEqual([]);
 });
 
-describe('an agent that is told nothing', () => {
-  it('starts as Serf’s does', async () => {
+describe('an agent without any configuration', () => {
+  it('has the defaults of a Serf agent', async () => {
     const { node, rpc, ...rest } = await resolve({});
     expect(node).toMatchObject({ name: 'host-1', bind: '0.0.0.0:7946', profile: 'lan' });
     expect(node).toMatchObject({ compression: undefined, tags: new Map(), label: '' });
@@ -61,8 +61,8 @@ describe('an agent that is told nothing', () => {
   });
 });
 
-describe('an agent that is told of its node', () => {
-  it('hands each value to the option of a node that it is for', async () => {
+describe('an agent with settings for its node', () => {
+  it('passes each value to the matching option of the node', async () => {
     const { node } = await resolve({
       bind: '127.0.0.1',
       encryptKey: key,
@@ -140,7 +140,7 @@ describe('an agent that is told of its node', () => {
 });
 
 describe('tags', () => {
-  it('have the role among them, with a word on its age', async () => {
+  it('include the role, with a deprecation warning', async () => {
     const { tags, warnings } = await resolve({ role: 'web', tags: new Map([['dc', 'east']]) });
     expect(tags).toEqual(
       new Map([
@@ -155,7 +155,7 @@ describe('tags', () => {
 
   // Go: TestAgentTagsFile_BadOptions
   it.each([{ tags: new Map([['a', 'b']]) }, { role: 'web' }])(
-    'are not both in a file of their own and in the configuration: %o',
+    'are refused in the configuration if there is a tags file: %o',
     async (config) => {
       await expect(resolve({ ...config, tagsFile: 'tags.json' })).rejects.toThrow(
         /Tags config not allowed while using tag files\. Drop a\.json: tags_file, or put/,
@@ -187,7 +187,7 @@ describe('the encryption key', () => {
   });
 
   // Go: TestAgentKeyringFile_BadOptions
-  it('is not given beside a keyring', async () => {
+  it('is refused together with a keyring', async () => {
     await expect(resolve({ encryptKey: key, keyringFile: 'ring.json' })).rejects.toThrow(
       /Encryption key not allowed while using a keyring/,
     );
@@ -195,7 +195,7 @@ describe('the encryption key', () => {
   });
 });
 
-describe('what is too short', () => {
+describe('an interval or timeout that is too short', () => {
   it('is raised to a second, with a warning', async () => {
     const { join, node, warnings } = await resolve({
       retryIntervalMs: 500,
@@ -212,7 +212,7 @@ describe('what is too short', () => {
 
 describe('the RPC port', () => {
   it.each(['0.0.0.0', ':7373', '10.0.0.5:7373', '[::]:7373'])(
-    'at %s wants a key, or to be allowed without one',
+    'at %s needs an auth key, or explicit permission to run without one',
     async (rpcAddr) => {
       await expect(resolve({ rpcAddr })).rejects.toThrow(
         /^a\.json: rpc_addr: The RPC address .* no rpc_auth is set.*Set rpc_auth/,
@@ -223,7 +223,7 @@ describe('the RPC port', () => {
     },
   );
 
-  it('has Serf’s number unless it has its own', async () => {
+  it('defaults to Serf’s port number', async () => {
     expect((await resolve({ rpcAddr: '127.0.0.2' })).rpc.listen).toEqual({
       ip: '127.0.0.2',
       port: 7_373,
@@ -231,20 +231,20 @@ describe('the RPC port', () => {
   });
 });
 
-describe('what Serf reads and does not do', () => {
-  it('is done: coordinates and compression are switched off', async () => {
+describe('a setting that Serf ignores or lacks', () => {
+  it('switches coordinates and compression off', async () => {
     const off = await resolve({ disableCoordinates: true, enableCompression: false });
     expect(off.node).toMatchObject({ compression: false, limits: { coordinates: false } });
     expect((await resolve({ disableCompression: true })).node.compression).toBe(false);
     expect((await resolve({ enableCompression: true })).node.compression).toBe(true);
   });
 
-  it('is left out: tethers are switched off by a key that only Folkmoot has', async () => {
+  it('switches tethers off', async () => {
     expect((await resolve({})).node.limits?.tethers).toBe(true);
     expect((await resolve({ disableTethers: true })).node.limits?.tethers).toBe(false);
   });
 
-  it('is done: a name is checked if that is wanted, the one of the host too', async () => {
+  it('validates the node’s name on request, also if that is the host name', async () => {
     const validateNodeNames = true;
     expect((await resolve({ validateNodeNames, nodeName: 'web-1.a' })).node.name).toBe('web-1.a');
     expect((await resolve({ nodeName: 'a b' })).node.name).toBe('a b');
@@ -256,7 +256,7 @@ describe('what Serf reads and does not do', () => {
     });
   });
 
-  it('is warned of: rejoining without a snapshot, older protocols', async () => {
+  it('causes a warning for a rejoin without a snapshot, and for an older protocol', async () => {
     const { warnings } = await resolve({ rejoinAfterLeave: true, protocol: 4 });
     expect(warnings).toEqual([
       expect.stringContaining('Protocol 4 was asked for'),
@@ -268,7 +268,7 @@ describe('what Serf reads and does not do', () => {
 /** As a file may have it, whatever its types. */
 const services = (service: object): AgentConfig => ({ services: [service as ServiceInput] });
 
-describe('a configuration that is not possible', () => {
+describe('an invalid configuration', () => {
   it.each<[AgentConfig, RegExp]>([
     [
       { bind: 'a:b:c' },
@@ -305,7 +305,7 @@ describe('a configuration that is not possible', () => {
     [services({ Service: 'web', port: 80 }), /services: number 1: .* Did you mean 'service'\?/],
     [services({ service: 'web', port: '80' }), /services: web: Option port is not valid: '80'/],
     [{ discover: 'c', mdns: { disableIpv4: true, disableIpv6: true } }, /both disabled/],
-  ])('%o says what to do', async (config, text) => {
+  ])('%o is refused with a remedy', async (config, text) => {
     const refused = resolve(config);
     await expect(refused).rejects.toThrow(text);
     await expect(refused).rejects.toSatisfy((error) => FolkmootError.is(error));

@@ -13,7 +13,7 @@ it.each<[AgentConfig, object]>([
     { dnsDomain: ['Consul', 'fleet.example.'], datacenter: 'DC2', dnsTtlMs: 1_500 },
     { domains: ['consul', 'fleet.example'], datacenter: 'dc2', ttl: 2 },
   ],
-])('DNS by %o', (config, zone) => {
+])('the configuration %o resolves to the expected DNS zone', (config, zone) => {
   const merged = { config, origin: () => 'a.json', originOf: String };
   expect(resolveDns(merged, listen)).toEqual({ listen, zone });
   expect(resolveDns(merged, undefined)).toBeUndefined();

@@ -6,7 +6,7 @@ import type { AgentConfig } from '../../../../src/agent/config/agent-config.ts';
 import { resolve } from './resolve-stage.ts';
 
 describe('the registry', () => {
-  it('is there when it is asked for, or has something in it', async () => {
+  it('is opened if it is enabled, or has configured content', async () => {
     const services = [{ service: 'log', port: 80 }];
     expect((await resolve({ registry: true })).registry).toMatchObject({ zone: '', services: [] });
     expect((await resolve({ zone: 'z' })).registry).toMatchObject({ zone: 'z', services: [] });
@@ -40,7 +40,7 @@ describe('the registry', () => {
       /1024 at most\. Spread them over more agents\.$/,
     ],
     [{ zone: 'z'.repeat(200) }, /zone: not valid: 'z+'\. Give a text of 0 to/],
-  ])('has no part that is refused only once the node is in its cluster', async (config, text) => {
+  ])('refuses an invalid setting before the node starts', async (config, text) => {
     await expect(resolve(config)).rejects.toThrow(text);
   });
 });

@@ -31,7 +31,7 @@ const banner = {
 };
 
 describe('the console', () => {
-  it('says what Serf says when it runs', () => {
+  it('prints the start banner of a Serf agent', () => {
     const { texts, console } = record();
     console.say('Starting Serf agent...');
     console.banner(banner);

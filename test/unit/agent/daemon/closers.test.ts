@@ -6,7 +6,7 @@ import { Closers } from '../../../../src/agent/daemon/closers.ts';
 
 describe('closing', () => {
   // Go: TestAgentShutdown_multiple
-  it('is done once, however often it is asked for, in the reverse of the opening', async () => {
+  it('runs once however often it is called, in the reverse order of opening', async () => {
     const closers = new Closers();
     const closed: number[] = [];
     for (const part of [1, 2, 3]) {

@@ -103,7 +103,7 @@ describe('declared services', () => {
     expect(await follow(services, [log])).toMatchObject({ added: ['log'] });
   });
 
-  it('become another service under the same id', async () => {
+  it('are removed and added if their id passes to another service', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
     await follow(services, [web]);

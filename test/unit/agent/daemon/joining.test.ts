@@ -55,7 +55,7 @@ function story({ failures, retriesMax, isListed = false, source = { failures: [d
 }
 
 describe('a join that is tried until it works', () => {
-  it('says what fails once in each interval, and at once that it has joined', async () => {
+  it('logs failures once in each interval, and a success at once', async () => {
     const { setting, lines, waits } = story({ failures: 2, retriesMax: 0 });
     expect(await joinUntilItWorks(setting)).toBe(true);
     expect(waits).toEqual([30_000, 30_000]);

@@ -45,14 +45,14 @@ beforeEach(() => {
 const open = (at = path) => RegistrationsFile.open({ path: at, dataDirOrigin: '-data-dir' }, log);
 const modeOf = (at: string) => statSync(at).mode & 0o777;
 
-it('is created with its folder, readable by the owner only, and returns the saved data', async () => {
+it('the registrations file is created with its folder, readable by the owner only, and returns the saved data', async () => {
   const deep = join(folder, 'a', 'b', 'registrations');
   await open(deep)?.save(services);
   expect([modeOf(join(deep, '..')), modeOf(deep)]).toEqual([0o700, 0o600]);
   expect(open(deep)?.take().services).toEqual(services);
 });
 
-it('is read as an editor saves it, and closed to others again', () => {
+it('the registrations file is read as an editor saves it, and closed to others again', () => {
   writeFileSync(
     path,
     `\uFEFF${JSON.stringify(JSON.parse(version1), null, 2).replaceAll('\n', '\r\n')}`,
@@ -69,7 +69,7 @@ it.each([
   ['of another program', '{"services":[]}', 'not a file of registrations'],
   ['of a later release', version1.replace('"version":1', '"version":2'), 'it has version 2'],
   ['wrong in one field', version1.replace('"passing"', '7'), 'wrong type'],
-])('is set aside with a message if it is %s', (_, content, reason) => {
+])('the registrations file is set aside with a message if it is %s', (_, content, reason) => {
   writeFileSync(path, content);
   expect(open()?.take().services).toEqual([]);
   const [aside = '', ...others] = readdirSync(folder);
@@ -79,14 +79,14 @@ it.each([
   expect(log.error).toHaveBeenCalledWith({}, expect.stringContaining(join(folder, aside)));
 });
 
-it('is set aside unread if it is too large', () => {
+it('the registrations file is set aside unread if it is too large', () => {
   writeFileSync(path, '');
   truncateSync(path, registrationsFileBytesMax + 1);
   open();
   expect(readdirSync(folder)).toEqual([expect.stringMatching(/^registrations\.damaged-/)]);
 });
 
-it('stops the start if the data folder cannot have it, but only warns beside a snapshot', () => {
+it('the registrations file stops the start if the data folder cannot have it, but only warns beside a snapshot', () => {
   mkdirSync(path);
   expect(() => open()).toThrow(/^-data-dir: registrations cannot be kept in .*not a regular file/);
   expect(RegistrationsFile.open({ path, dataDirOrigin: undefined }, log)).toBeUndefined();

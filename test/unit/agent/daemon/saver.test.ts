@@ -34,7 +34,7 @@ async function pass(seconds: number): Promise<void> {
   }
 }
 
-it('writes once for changes that come together, and at most once a second for renewals', async () => {
+it('the saver writes once for changes that come together, and at most once a second for renewals', async () => {
   const { saver, write } = open();
   await Promise.all([saver.now(), saver.now()]);
   for (let count = 0; count < 100; count += 1) saver.soon();
@@ -43,7 +43,7 @@ it('writes once for changes that come together, and at most once a second for re
   expect(write).toHaveBeenCalledTimes(2);
 });
 
-it('writes the pending changes when it is closed, and nothing later', async () => {
+it('the saver writes the pending changes when it is closed, and nothing later', async () => {
   const { saver, write } = open();
   await saver.now();
   saver.soon();
@@ -52,7 +52,7 @@ it('writes the pending changes when it is closed, and nothing later', async () =
   expect(write).toHaveBeenCalledTimes(2);
 });
 
-it('logs a failure once, and tries until it works', async () => {
+it('the saver logs a failure once, and tries until it works', async () => {
   const { saver, write, log } = open();
   write.mockRejectedValue(new Error('ENOSPC'));
   await saver.now();
@@ -66,7 +66,7 @@ it('logs a failure once, and tries until it works', async () => {
   expect(saver.fault).toBeUndefined();
 });
 
-it('confirms a change during a write only after the following write', async () => {
+it('the saver confirms a change during a write only after the following write', async () => {
   const { saver, write } = open();
   const [first, second] = [new Deferred(), new Deferred()];
   write.mockReturnValueOnce(first.promise).mockReturnValueOnce(second.promise);
@@ -84,7 +84,7 @@ it('confirms a change during a write only after the following write', async () =
   expect(write).toHaveBeenCalledTimes(2);
 });
 
-it('warns once of a disk that is stuck, and closes without it', async () => {
+it('the saver warns once of a disk that is stuck, and closes without it', async () => {
   const { saver, write, log } = open();
   write.mockReturnValue(new Deferred().promise);
   void saver.now();

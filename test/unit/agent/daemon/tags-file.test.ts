@@ -27,7 +27,7 @@ describe('a tags file', () => {
   });
 
   // Go: TestAgentTagsFile
-  it('comes back as it was written, for its owner only, in the form that Go writes', async () => {
+  it('is written in Go’s format, readable only by its owner, and is read back unchanged', async () => {
     const tags = new Map([
       ['role', 'web'],
       ['dc', 'east'],
@@ -66,7 +66,7 @@ describe('a tags file', () => {
     ['{', /it is not valid JSON \(Expected property name or '}' in line 1\)/],
     ['{"a": 1}', /the tag a is not a string/],
     [' '.repeat(tagsFileBytesMax + 1), /bytes, at most \d+ are read/],
-  ])('that holds something else is refused', async (text, reason) => {
+  ])('that does not hold tags is refused', async (text, reason) => {
     await writeFile(path, text);
     expect(() => loadTagsFile(path)).toThrow(reason);
     expect(() => loadTagsFile(path)).toThrow(path);

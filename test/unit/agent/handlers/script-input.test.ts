@@ -105,7 +105,7 @@ describe('the input', () => {
   });
 });
 
-it('calls events what Serf’s log calls them', () => {
+it('events have the same names as in Serf’s log', () => {
   expect(eventText({ kind: 'member-join', members: [] })).toBe('member-join');
   expect(eventText(userEventOf({ name: 'x' }))).toBe('user-event: x');
   expect(eventText(queryOf({ name: 'x' }))).toBe('query: x');

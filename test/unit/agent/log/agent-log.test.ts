@@ -58,7 +58,7 @@ describe('the console', () => {
     expect(shown[0]).toBe('2');
   });
 
-  it('shows lines as Serf’s agent does, from the level on', async () => {
+  it('shows lines as Serf’s agent does, at or above the log level', async () => {
     const { log, shown } = await opened();
     log.release();
     logAll(log);
@@ -79,7 +79,7 @@ describe('the console', () => {
     expect(shown).toHaveLength(1 + 4);
   });
 
-  it('shows fields after the text, and control characters as what they are', async () => {
+  it('shows fields after the text, and escapes control characters', async () => {
     const { log, shown } = await opened();
     log.release();
     const err = new Error('no "route"');
@@ -109,7 +109,7 @@ describe('the console', () => {
     ]);
   });
 
-  it('shows what journald takes: the priority, and no time', async () => {
+  it('shows the priority and no time in the format for journald', async () => {
     const { log, shown } = await opened({ format: 'journald', level: 'DEBUG' });
     log.release();
     logAll(log);
@@ -121,7 +121,7 @@ describe('the console', () => {
     ]);
   });
 
-  it('survives what cannot be shown', async () => {
+  it('shows a placeholder for a circular object', async () => {
     const { log, shown } = await opened();
     log.release();
     const loop: Record<string, unknown> = {};

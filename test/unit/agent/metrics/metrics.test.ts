@@ -19,7 +19,7 @@ import type { UserEvent } from '../../../../src/streams/user-events.ts';
 import { KeptLog, memberOf } from '../handlers/events.ts';
 
 describe('a line', () => {
-  it('is what Serf’s agent sends', () => {
+  it('has the format that Serf’s agent sends', () => {
     expect(metricLine('count', 'serf-agent.agent.ipc.accept', 1)).toBe(
       'serf-agent.agent.ipc.accept:1.000000|c\n',
     );
@@ -37,7 +37,7 @@ describe('a line', () => {
 describe('a dump', () => {
   const start = Date.UTC(2024, 4, 1, 10);
 
-  it('shows completed intervals as Go’s library does, and not the one at hand', () => {
+  it('shows completed intervals as Go’s library does, and not the current one', () => {
     let now = start + 1_500;
     const memory = new InMemory(() => now);
     memory.add('gauge', 'g', 1);
@@ -70,7 +70,7 @@ describe('a dump', () => {
     expect(batched.dump()).toBe(single.dump());
   });
 
-  it('is of the last minute', () => {
+  it('covers the last minute', () => {
     let now = start;
     const memory = new InMemory(() => now);
     for (let interval = 0; interval < 10; interval += 1) {
@@ -86,7 +86,7 @@ describe('a dump', () => {
     ]);
   });
 
-  it('takes no more names than its bound', () => {
+  it('holds a limited number of names', () => {
     let now = start;
     const memory = new InMemory(() => now);
     for (let name = 0; name <= metricLimits.metricNamesMax; name += 1) {

@@ -51,7 +51,7 @@ describe('a blocking query', () => {
     expect((await follow([0, 0, 2])).asked).toEqual([0, 1, 1, 2]);
   });
 
-  it('asks once a second for what changes all the time', async () => {
+  it('repeats at most once a second if the data changes all the time', async () => {
     const { pauses } = await follow(Array.from({ length: 30 }, (_, index) => index + 1));
     expect(pauses).toHaveLength(30 - answersAtOnceMax);
     expect(new Set(pauses)).toEqual(new Set([pacedMs]));

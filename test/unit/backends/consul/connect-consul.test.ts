@@ -8,7 +8,7 @@ import type { FolkmootNode } from '../../../../src/node/api.ts';
 it.each<[what: string, node: unknown]>([
   ['a name', 'web-1'],
   ['a node outside of the pool', { local: { tags: new Map([['role', 'web']]) } }],
-])('refuses %s as the owner of its services', async (_what, node) => {
+])('connectConsul refuses %s as the owner of its services', async (_what, node) => {
   const connecting = connectConsul({ node: node as FolkmootNode });
   await expect(connecting).rejects.toThrow('created with the option consul');
 });

@@ -17,7 +17,7 @@ const part = fc.constantFrom('/', '.', '..', 'a', '~', '~002f', '~escaped', '%2F
 const name = fc.string({ unit: part, minLength: 1, maxLength: 6 });
 const idOf = (node: string, id: string) => serviceId({ node, record: { ...recordOf('log'), id } });
 
-it('gives paths that a router leaves as they are, and reads the id back', () => {
+it('an encoded id passes a URL router unchanged, and decodes to the original', () => {
   fc.assert(
     fc.property(name, name, name, (node, id, check) => {
       const written = idOf(node, id);
@@ -30,7 +30,7 @@ it('gives paths that a router leaves as they are, and reads the id back', () => 
   );
 });
 
-it('leaves the ids of released versions as they are', () => {
+it('the ids of released versions are not changed by the encoding', () => {
   expect(idOf('web-1.example', 'w/1 ü:80')).toBe('web-1.example/w/1 ü:80');
   expect(checkId('a/b', 'GET /up')).toBe('a/b/check/GET /up');
 });

@@ -51,7 +51,7 @@ async function startWithLateDump() {
   return { dump, blocked, failed };
 }
 
-it('reads the services one by one until the dump arrives', async () => {
+it('the Consul backend reads the services one by one until the dump arrives', async () => {
   const { dump, blocked, failed } = await startWithLateDump();
   dump.resolve('[]');
   await turn();
@@ -60,7 +60,7 @@ it('reads the services one by one until the dump arrives', async () => {
 });
 
 it.each([new Error('no answer'), new RateLimitError('429')])(
-  'stays connected if the dump ends with %s',
+  'the Consul backend stays connected if the dump ends with %s',
   async (error) => {
     const { dump, blocked, failed } = await startWithLateDump();
     dump.reject(error);

@@ -37,7 +37,7 @@ function mirror() {
 }
 
 it.each(['request', 'response'] as const)(
-  'keeps a copy that is wanted again after the %s of its deregistration was lost',
+  'a mirror keeps a copy that is wanted again after the %s of its deregistration was lost',
   async (half) => {
     const { services, link, keep } = mirror();
     await keep(copy);
@@ -53,7 +53,7 @@ it.each(['request', 'response'] as const)(
   },
 );
 
-it('does not bring back a half deregistered copy when it stands by', async () => {
+it('a mirror does not bring back a half deregistered copy when it stands by', async () => {
   const { services, link, copier, keep } = mirror();
   await keep(copy);
   link.loses = 'request';
@@ -63,7 +63,7 @@ it('does not bring back a half deregistered copy when it stands by', async () =>
   expect([services.size, copier.size]).toEqual([0, 0]);
 });
 
-it('takes back a change whose response was lost, and can register the copy again', async () => {
+it('a mirror takes back a change whose response was lost, and can register the copy again', async () => {
   const { services, link, keep } = mirror();
   await keep(copy);
   link.loses = 'response';

@@ -7,7 +7,7 @@ const place = { service: 'log', address: '10.0.0.1', fields: {} };
 const missing: Difference = { ...place, port: 1, kind: 'missing' };
 const extra: Difference = { ...place, port: 2, kind: 'extra' };
 
-it('reports a difference once it has lasted, and since when', () => {
+it('a comparison reports a difference once it has lasted, and since when', () => {
   const ledger = new Ledger(2_000);
   expect(ledger.judge([missing], 10_000)).toEqual({ lasting: [], nextAt: 12_000 });
   expect(ledger.judge([missing, extra], 11_000)).toEqual({ lasting: [], nextAt: 12_000 });
@@ -22,14 +22,14 @@ it('reports a difference once it has lasted, and since when', () => {
   });
 });
 
-it('begins anew for a difference that was over', () => {
+it('a comparison times a difference anew if it ends and returns', () => {
   const ledger = new Ledger(0);
   ledger.judge([missing], 1);
   ledger.judge([], 2);
   expect(ledger.judge([missing], 3).lasting).toEqual([{ ...missing, since: 3 }]);
 });
 
-it('survives a clock that is set back', () => {
+it('a comparison survives a clock that is set back', () => {
   const ledger = new Ledger(100);
   ledger.judge([missing], 1_000);
   expect(ledger.judge([missing], 500).nextAt).toBe(600);

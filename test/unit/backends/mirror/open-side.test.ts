@@ -17,7 +17,7 @@ it.each([
   ['consul://a#part', /is not valid/],
   ['consul://a?datacenter=x', /has the unknown setting 'datacenter'. The settings are tls, dc/],
   ['consul://a?tls=true', /\$CONSUL_CACERT cannot be read/],
-])('refuses %s', async (url, reason) => {
+])('opening a side of a mirror refuses %s', async (url, reason) => {
   const opening = openSide(url, tools);
   await expect(opening).rejects.toMatchObject({
     code: 'ERR_OPTION',
@@ -25,7 +25,7 @@ it.each([
   });
 });
 
-it('refuses a CA file that has no end', async () => {
+it('opening a side of a mirror refuses a CA file that has no end', async () => {
   const endless = { ...tools, environment: { CONSUL_CACERT: '/dev/zero' } };
   await expect(openSide('consul://a?tls=true', endless)).rejects.toThrow(
     'more than the 1048576 bytes',

@@ -12,7 +12,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('keeps what an agent knew before it started again, until it had time to learn it', () => {
+it('instances that a restarted agent lacks are kept as stale until it has had time to learn them', () => {
   const answer$ = new Subject<InstancesAnswer>();
   const seen: string[] = [];
   const subscription = retainMissing(answer$, 15_000).subscribe(({ instances }) => {

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { Frames, JuteReader, JuteWriter } from '../../../../src/backends/zookeeper/jute.ts';
 
-it('reads what it has written, in parts of any size', () => {
+it('Jute data is read back as it was written, in chunks of any size', () => {
   const message = fc.record({
     int: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
     long: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
@@ -32,7 +32,7 @@ it('reads what it has written, in parts of any size', () => {
   );
 });
 
-it('refuses what no server sends', () => {
+it('oversized frames and truncated Jute values are refused', () => {
   expect(() => new Frames(100).add(Buffer.from('HTTP/1.1 400'))).toThrow(/bytes/);
   expect(() => new JuteReader(Buffer.of(0, 0, 0, 9, 1)).bytes()).toThrow(RangeError);
   expect(() => new JuteReader(Buffer.of(0, 0)).int()).toThrow(RangeError);

@@ -13,7 +13,7 @@ const reply = {
   long: () => 1n,
 };
 
-it('skips a record that lies under the path of another service, in both layouts', async () => {
+it('the ZooKeeper reader skips a record that lies under the path of another service, in both layouts', async () => {
   const connection = { ask: () => Promise.resolve(reply), ended: Promise.resolve() };
   const sink = {
     all: vi.fn<Sink['all']>(),
@@ -41,8 +41,11 @@ it.each([
   ['web', 'WEB', false],
   ['web', '%77eb', false],
   ['\uD800', 'web', false],
-])("takes an owner's record of %j under %s: %s", (service, folder, isTaken) => {
-  expect(isUnderItsService(`/s/${folder}/1`, { epoch: 1, record: { service } } as Entry)).toBe(
-    isTaken,
-  );
-});
+])(
+  "the ZooKeeper reader takes an owner's record of %j under %s: %s",
+  (service, folder, isTaken) => {
+    expect(isUnderItsService(`/s/${folder}/1`, { epoch: 1, record: { service } } as Entry)).toBe(
+      isTaken,
+    );
+  },
+);

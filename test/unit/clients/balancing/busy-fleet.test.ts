@@ -20,7 +20,7 @@ describe('a busy fleet', () => {
       { perSecond: 65, takes: (one, cost, now) => (one < 3 && now > 4_000 * one ? 3 : 1) * cost },
       0.75,
     ],
-  ])('has shorter queues than in turns if %s', async (_, given, ratio) => {
+  ])('has shorter queues than with round robin if %s', async (_, given, ratio) => {
     const scene = { ...busy, ...given };
     const strict = await play(scene, { strategy: 'round-robin' });
     expect(latencyOf(await play(scene), 90)).toBeLessThan(ratio * latencyOf(strict, 90));
@@ -39,7 +39,7 @@ describe('a busy fleet', () => {
   });
 });
 
-describe('equal, healthy servers get no more queues than in turns', () => {
+describe('equal, healthy servers get no longer queues than with round robin', () => {
   const meanOf = (calls: readonly Call[]): number =>
     calls.reduce((sum, { ms }) => sum + ms, 0) / calls.length;
 

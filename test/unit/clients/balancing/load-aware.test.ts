@@ -206,7 +206,7 @@ describe('an instance that has recovered', () => {
   });
 });
 
-describe('taking turns does no better', () => {
+describe('round robin does no better', () => {
   it.each<[string, Omit<Scene, 'seconds'>]>([
     ['near saturation', { perSecond: 450, workers: () => 2 }],
     ['under overload', { perSecond: 310, workers: () => 1, queueMax: 20 }],

@@ -136,7 +136,7 @@ describe('a Fastify server with the plugin', () => {
     expect(await (check as { run(): unknown }).run()).toBe(false);
   });
 
-  it('is checked by https if that is what it speaks', async () => {
+  it('is checked over HTTPS if it serves HTTPS', async () => {
     const registry = new FakeRegistry();
     const https = { key: testKey, cert: testCertificate };
     const server = Fastify({ https });
@@ -188,7 +188,7 @@ describe('a Fastify server with the plugin', () => {
     });
   });
 
-  it('serves on, and says so in its log, if it cannot be registered', async () => {
+  it('keeps serving, and logs an error, if it cannot be registered', async () => {
     const registry = new FakeRegistry();
     const lines: string[] = [];
     const stream = { write: (line: string) => lines.push(line) };
@@ -203,7 +203,7 @@ describe('a Fastify server with the plugin', () => {
 });
 
 describe('the health route', () => {
-  it('says what the health function says', async () => {
+  it('answers with the result of the health function', async () => {
     const registry = new FakeRegistry();
     let answer: (() => boolean | string) | undefined;
     const port = await listening(serverOf(registry, { health: () => answer?.() ?? true }));
@@ -234,7 +234,7 @@ describe('the health route', () => {
 });
 
 describe('a server that is closed', () => {
-  it('drains first, serving on, then closes, then deregisters', async () => {
+  it('keeps serving while it drains, then closes, then deregisters', async () => {
     const registry = new FakeRegistry();
     let endGrace = (): void => undefined;
     registry.holdDrain = new Promise((resolve) => {

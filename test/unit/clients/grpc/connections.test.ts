@@ -12,7 +12,7 @@ import { clientOf, closeAll, outcome, say, start } from '../grpc-echo.ts';
 
 afterEach(closeAll);
 
-it('fails calls with the reason while the only server is down, and connects again when it returns', async () => {
+it('a gRPC client fails calls with the reason while the only server is down, and connects again when it returns', async () => {
   const first = await start('a');
   const registry = new FakeRegistry();
   registry.set([first.instance]);
@@ -31,7 +31,7 @@ it('fails calls with the reason while the only server is down, and connects agai
   await waitFor(async () => (await outcome(client))?.code === status.UNIMPLEMENTED);
 });
 
-it('keeps the connection to an instance that left the list while it was being dialled, and returned', async () => {
+it('a gRPC client keeps the connection to an instance that left the list while it was being dialled, and returned', async () => {
   const [a, b] = [await start('a'), await start('b')];
   const registry = new FakeRegistry();
   registry.set([a.instance]);

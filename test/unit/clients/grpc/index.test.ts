@@ -103,7 +103,7 @@ describe('a client of folkmoot:///log', () => {
     await waitFor(() => say(client, 'x'), { describe: 'it is answered again' });
   });
 
-  it('asks for a tag by the label before the service', async () => {
+  it('selects a tag by the label before the service name', async () => {
     const [one, two] = [await start('one', { tags: ['v1'] }), await start('two', { tags: ['v2'] })];
     const registry = new FakeRegistry();
     registry.set([one.instance, two.instance]);
@@ -241,7 +241,7 @@ describe('a client of folkmoot:///log', () => {
     });
   });
 
-  it('looks after its calls only until they are over', async () => {
+  it('stops polling the registry when its calls have ended', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([one.instance]);
@@ -257,7 +257,7 @@ describe('a client of folkmoot:///log', () => {
     await waitFor(isQuiet, { describe: 'it does not look any more', everyMs: 100 });
   });
 
-  it('lets go of the registry when it is closed', async () => {
+  it('stops watching the registry when it is closed', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([one.instance]);
@@ -318,7 +318,7 @@ describe('the resolver', () => {
     [{ zone: 'eu' }, [1]],
     [{ healthy: false }, [1, 2, 3]],
     [{ healthy: false, zone: 'eu' }, [1, 3]],
-  ])('tells only those that are meant by %o', async (options, ports) => {
+  ])('reports only the instances that match %o', async (options, ports) => {
     const registry = new FakeRegistry();
     registry.set([
       instanceAt({ port: 1, zone: 'eu' }),

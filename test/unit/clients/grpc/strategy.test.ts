@@ -48,7 +48,7 @@ it.each([status.UNAVAILABLE, status.RESOURCE_EXHAUSTED])(
   },
 );
 
-it('refuses a strategy that it does not have, and a strategy beside a load balancer', () => {
+it('a gRPC client refuses a strategy that it does not have, and a strategy beside a load balancer', () => {
   const [unknown, both] = [
     { strategy: 'zone-first' },
     { strategy: 'weighted', loadBalancer: 'pick_first' },

@@ -73,7 +73,7 @@ describe('an agent for node:http', () => {
     expect(registry.resolved).toHaveLength(4);
   });
 
-  it('says who could not be reached', async () => {
+  it('names the instances that could not be reached', async () => {
     const dead = await deadInstance();
     const registry = new FakeRegistry();
     registry.set([dead]);
@@ -88,7 +88,7 @@ describe('an agent for node:http', () => {
     });
   });
 
-  it('asks all in turn though one connection would do, and keeps one to each', async () => {
+  it('calls all instances in turn, and keeps one connection to each', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
     registry.set([one.instance, two.instance]);

@@ -4,7 +4,7 @@ import { Departures } from '../../../../src/clients/liveness/departures.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { FakeNode } from '../../registry/fake-node.ts';
 
-it('an address is there until its last instance has moved or gone', async () => {
+it('an address stays listed until its last instance has moved or gone', async () => {
   const node = new FakeNode();
   const registry = await node.open();
   const seen: number[] = [];

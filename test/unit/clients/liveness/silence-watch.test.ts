@@ -214,7 +214,7 @@ describe('the node of a silent instance', () => {
   });
 });
 
-it('does not move a request while the machine of a silent node refuses the gossip port', async () => {
+it('a client does not move a request while the machine of a silent node refuses the gossip port', async () => {
   const fake = new FakeRegistry();
   fake.set([instance]);
   let pings = 0;
@@ -242,7 +242,7 @@ it('does not move a request while the machine of a silent node refuses the gossi
   expect([asked.unreachables, asked.errors]).toEqual([0, []]);
 });
 
-it('does not end a request while the client has no descriptor for a probe', async () => {
+it('a client does not end a request while the client has no descriptor for a probe', async () => {
   vi.useFakeTimers();
   let code = 'EMFILE';
   const dial = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket) {

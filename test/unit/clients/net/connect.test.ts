@@ -331,7 +331,7 @@ describe('TLS on top of a socket to a service', () => {
   });
 });
 
-it('hands short writes to the kernel at once, so that destroy() loses none', async () => {
+it('a socket to a service hands short writes to the kernel at once, so that destroy() loses none', async () => {
   const { instance, sockets } = await listen(createServer());
   const socket = connect(registryOf(instance).registry, 'log');
   await once(socket, 'connect');
@@ -340,7 +340,7 @@ it('hands short writes to the kernel at once, so that destroy() loses none', asy
   expect(await text(await waitFor(() => sockets[0]))).toBe('one two three');
 });
 
-it('does not add up its queued writes at each read', async () => {
+it('a socket to a service does not add up its queued writes at each read', async () => {
   const { instance, sockets } = await listen(createServer());
   const socket = connect(registryOf(instance).registry, 'log');
   await once(socket, 'connect');
@@ -357,7 +357,7 @@ it('does not add up its queued writes at each read', async () => {
   socket.destroy();
 });
 
-it("lets node:http2 turn Nagle's algorithm off", async () => {
+it("a socket to a service lets node:http2 turn Nagle's algorithm off", async () => {
   const { instance } = await listen(http2.createServer((_, response) => response.end('hello')));
   const socket = connect(registryOf(instance).registry, 'log');
   const setNoDelay = vi.spyOn(socket, 'setNoDelay');

@@ -41,7 +41,7 @@ describe('of ten instances', () => {
     },
   );
 
-  it('one answers slowly: the 99th percentile is its time, or that of the others', () => {
+  it('one answers slowly, and latency ejection takes it out of the 99th percentile', () => {
     const slow = { afterMs: 800 };
     // Each time it is back, it is found again after one interval.
     const often = { intervalMs: 5_000, latencyEjection: { requestVolume: 25 } };
@@ -113,7 +113,7 @@ describe('an instance', () => {
     expect(bench.at(80_000)).toEqual([]);
   });
 
-  it('is forgiven its ejections by as many quiet intervals', () => {
+  it('has one ejection forgiven for each interval without one', () => {
     const bench = new Bench(3);
     bench.ask(1, '-----');
     expect(bench.at(30_000)).toEqual([]);
@@ -153,7 +153,7 @@ describe('an instance', () => {
     expect(two.at(1)).toEqual([1]);
   });
 
-  it('is slow if it never answers, though nobody gives up', () => {
+  it('counts as slow if it never answers, although no caller times out', () => {
     const bench = new Bench(5);
     for (let port = 2; port <= 5; port += 1) bench.ask(port, '+'.repeat(50));
     for (let count = 0; count < 50; count += 1) bench.begin(1);

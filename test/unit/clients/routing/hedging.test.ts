@@ -109,7 +109,7 @@ describe.each(Object.entries(clients))('a hedged read by %s', (_, clientOf) => {
   });
 });
 
-it('undici sends what changes something to one instance only', async () => {
+it('undici does not hedge a write', async () => {
   const [a, b] = [await holding('a'), await start('b')];
   const dispatcher = dispatcherOf(registryOf([a, b]), { hedging });
   const deleted = fetch(url, { dispatcher, method: 'DELETE' });

@@ -98,7 +98,7 @@ describe('a request for a service without instances', () => {
     vi.useRealTimers();
   });
 
-  it('is refused while 1,024 wait, and not any more once those have waited in vain', async () => {
+  it('is refused while 1,024 requests wait, and accepted again when those have timed out', async () => {
     const options = resolveClientOptions({ waitMs });
     const upstream = new Router(new FakeRegistry().asRegistry(), options, () => 0).upstreamOf(
       host,

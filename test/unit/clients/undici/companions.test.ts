@@ -34,21 +34,21 @@ describe('a dispatcher with retries', () => {
 
   beforeEach(() => answering(() => ({ status: 503 })));
 
-  it('gives the answer that comes after a status that is retried', async () => {
+  it('returns the response that follows a retried status', async () => {
     const composed = dispatcher.compose(interceptors.retry(retry));
     const response = await undiciFetch(url, { dispatcher: composed });
     expect([response.status, await response.text()]).toEqual([200, 'ok']);
     expect(server.requests).toHaveLength(2);
   });
 
-  it('does so by an agent for retries, and without errors for statuses', async () => {
+  it('also retries through RetryAgent with throwOnError: false', async () => {
     const options = { ...retry, throwOnError: false };
     const agent = new RetryAgent(dispatcher, options);
     const { statusCode } = await request(url, { dispatcher: agent, method: 'PUT', body: 'x' });
     expect(statusCode).toBe(200);
   });
 
-  it('gives the error when all are used up', async () => {
+  it('fails when all retries are used up', async () => {
     await answering(...Array.from({ length: 9 }, () => () => ({ status: 503 })));
     const composed = dispatcher.compose(interceptors.retry(retry));
     await expect(request(url, { dispatcher: composed })).rejects.toMatchObject({ statusCode: 503 });

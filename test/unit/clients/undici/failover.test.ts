@@ -62,7 +62,7 @@ describe('when an instance cannot be reached', () => {
     server.close();
   });
 
-  it('no more are tried than may be', async () => {
+  it('the number of attempts stays within its limit', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([await deadInstance('a'), await deadInstance('b'), one.instance]);
@@ -121,7 +121,7 @@ describe('when a connection breaks before the answer', () => {
   });
 
   it.each(['POST', 'PUT', 'DELETE'])(
-    'a %s is not doubled, unless that is asked for',
+    'a %s is not sent again, unless that is configured',
     async (method) => {
       const [broken, one] = [await breaking('broken'), await start('one')];
       const registry = new FakeRegistry();
@@ -197,7 +197,7 @@ describe('when the node of an instance fails, and nothing comes from it', () => 
     expect(hung.requests).toHaveLength(1);
   });
 
-  it('another one ends with an error that names the instance', async () => {
+  it('a request that may not be sent again ends with an error that names the instance', async () => {
     const { registry, hung, fail } = await hang();
     registry.add((await start('one')).instance);
     const dispatcher = dispatcherOf(registry, { silenceMs: 10 });
@@ -220,7 +220,7 @@ describe('when there is no instance', () => {
     expect(error.message).toContain('waitMs');
   });
 
-  it('the request waits for one as long as it may', async () => {
+  it('the request waits for an instance until its time limit', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     const answer = get(dispatcherOf(registry, { waitMs: 10_000 }));
@@ -232,7 +232,7 @@ describe('when there is no instance', () => {
     expect(error.code).toBe('ERR_NO_INSTANCE');
   });
 
-  it('waiting ends with the request', async () => {
+  it('the wait ends when the request is aborted', async () => {
     const registry = new FakeRegistry();
     const dispatcher = dispatcherOf(registry, { waitMs: 60_000 });
     const controller = new AbortController();
@@ -248,7 +248,7 @@ describe('when there is no instance', () => {
   });
 });
 
-describe('a request that is given up', () => {
+describe('an aborted request', () => {
   it('is not sent again', async () => {
     const controller = new AbortController();
     let asking: Socket | undefined;
@@ -267,7 +267,7 @@ describe('a request that is given up', () => {
     expect(two.requests).toEqual([]);
   });
 
-  it('gives its body back', async () => {
+  it('closes the stream of its body', async () => {
     const one = await start('one', (incoming) => {
       incoming.resume();
     });
@@ -300,7 +300,7 @@ describe('a request that is given up', () => {
   });
 });
 
-it('an instance that answers with errors is not asked for a while, if that is asked for', async () => {
+it('outlier detection ejects an instance that answers with errors for a while', async () => {
   const ill = await start('ill', (_request, response) => {
     response.writeHead(503).end('ill');
   });
@@ -319,7 +319,7 @@ it('an instance that answers with errors is not asked for a while, if that is as
   expect(await answers(detecting)).toEqual(['ill', 'ill', 'ill', 'ill', 'ill', 'well', 'well']);
 });
 
-it('one that does not answer in time counts as one with errors, by any of the ways to give up', async () => {
+it('outlier detection counts each kind of timeout as an error', async () => {
   const mute = await start('mute', () => undefined);
   const well = await start('well');
   const registry = new FakeRegistry();

@@ -76,7 +76,7 @@ describe('a request to a service', () => {
     expect(await (await undiciFetch(url, { dispatcher })).text()).toBe('one');
   });
 
-  it('asks for a tag by the label before the service, and may have another suffix', async () => {
+  it('selects a tag by the label before the service name, and may have another suffix', async () => {
     const [one, two] = [
       await start('one', undefined, { tags: ['v1.2'] }),
       await start('two', undefined, { tags: ['v2'] }),
@@ -163,7 +163,7 @@ describe('a request to a service', () => {
     expect(await get(dispatcherOf(registry))).toBe('first, second');
   });
 
-  it('uses connections again, and no more of them than it may', async () => {
+  it('reuses connections, and stays within their limit', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([one.instance]);
@@ -231,7 +231,7 @@ describe('a request by https', () => {
 });
 
 describe('a body that streams', () => {
-  it('goes out and comes back piece by piece, and can be held back', async () => {
+  it('is sent and received in chunks, with backpressure', async () => {
     const echo = await start('echo', (incoming, response) => {
       incoming.pipe(response);
     });

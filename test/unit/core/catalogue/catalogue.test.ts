@@ -23,7 +23,7 @@ import {
 const sideChannelType = 200;
 
 describe('a catalogue that is not open', () => {
-  it('knows none of the messages, and answers no stream', () => {
+  it('ignores the catalogue’s messages, and answers no stream', () => {
     const node = new Harness();
     node.hear('b', capable('b', epoch));
     node.hearSerf('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
@@ -37,7 +37,7 @@ describe('a catalogue that is not open', () => {
     expect(node.engine.stats().catalogue).toBeUndefined();
   });
 
-  it('refuses its commands until it is opened, and to be opened again', () => {
+  it('refuses commands until it is opened, and then refuses a second opening', () => {
     const node = new Harness();
     expect(outcome(node.result(put(node, { a: 'x' })))).toMatchObject({ code: 'ERR_STATE' });
     expect(outcome(node.result(openRegistry(node, epoch)))).toEqual({
@@ -186,7 +186,7 @@ describe('own changes', () => {
   });
 });
 
-describe('what others push', () => {
+describe('a change that another node pushes', () => {
   it('is applied, reported and forwarded', () => {
     const node = withPeer();
     node.hear('c', capable('c', epoch));
@@ -201,7 +201,7 @@ describe('what others push', () => {
     expect(node.outputs).toEqual([]);
   });
 
-  it('is not taken of strangers, of members without a registry, or of the left', () => {
+  it('is ignored for strangers, members without a registry, and members that have left', () => {
     const node = withPeer();
     node.hear('b', alive('c'));
     for (const owner of ['c', 'd']) node.hearSerf('b', deltas(complete(owner, epoch, { x: 'y' })));
@@ -271,7 +271,7 @@ describe('members', () => {
     expect(known(node, 'b')).toEqual({});
   });
 
-  it('that come back without a registry have nothing', () => {
+  it('that come back without a registry have no services', () => {
     const node = taken();
     node.hear('b', alive('b', 2));
     expect(viewOf(node).head('b')).toBeUndefined();

@@ -80,7 +80,7 @@ describe('a node that catches up', () => {
     expect(isDone()).toBe(true);
   });
 
-  it('takes two answers of older releases for all, except for an owner of which they have a part', () => {
+  it('asks the owner itself if older releases have only a part of its services', () => {
     const { next, isDone } = waiting('b', 'c', 'd', 'e', 'f');
     const first = next();
     const owner = first.peer === 'b' ? 'c' : 'b';
@@ -168,7 +168,7 @@ describe('a burst of large services', () => {
   });
 });
 
-describe('a change where packets do not pass', () => {
+describe('a change on a network that blocks packets', () => {
   function settled(names: readonly string[], pushPullIntervalMs: number): Wires {
     const wires = new Wires(names, { ...quiet, gossipIntervalMs: 20, pushPullIntervalMs });
     for (const name of names) openRegistry(wires.node(name), epoch);
@@ -177,7 +177,7 @@ describe('a change where packets do not pass', () => {
     return wires;
   }
 
-  it('travels on streams, sooner than the members are exchanged', () => {
+  it('travels on streams, before the next push/pull', () => {
     const wires = settled(['a', 'b'], 1e9);
     wires.passes = (_from, _to, isStream) => isStream;
     put(wires.node('a'), { old: null, new: '2' });
@@ -185,7 +185,7 @@ describe('a change where packets do not pass', () => {
     expect(known(wires.node('b'), 'a')).toEqual({ new: '2' });
   });
 
-  it('crosses between two parts that each hear themselves, as often as members are exchanged', () => {
+  it('crosses on streams between two groups that exchange no packets', () => {
     const wires = settled(['a', 'b', 'c', 'd'], 500);
     wires.passes = (from, to, isStream) => isStream || from < 'c' === to < 'c';
     put(wires.node('a'), { old: null, new: '2' });
@@ -193,7 +193,7 @@ describe('a change where packets do not pass', () => {
     for (const name of ['c', 'd']) expect(known(wires.node(name), 'a')).toEqual({ new: '2' });
   });
 
-  it('costs no stream where they do', () => {
+  it('opens no stream where packets do pass', () => {
     const wires = settled(['a', 'b'], 500);
     const before = viewOf(wires.node('b')).stats().pulls;
     wires.run(2_000);

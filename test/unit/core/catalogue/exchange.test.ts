@@ -57,7 +57,7 @@ describe('digests', () => {
     expect(pulls(node)).toMatchObject([{ message: { heads: [{ owner: 'b', version: 0 }] } }]);
   });
 
-  it('answers of strangers are at most one packet', () => {
+  it('of a stranger are answered with one packet, and cause no pull', () => {
     const node = new Harness({ membersMax: 1_000 });
     openRegistry(node, epoch);
     for (let index = 0; index < 400; index += 1) {
@@ -73,7 +73,7 @@ describe('digests', () => {
 });
 
 describe('a pull', () => {
-  it('of everything is made at the beginning, of two peers', () => {
+  it('of the whole catalogue is made from two peers at the start, and not repeated', () => {
     const node = new Harness();
     openRegistry(node, epoch);
     node.advance(1_000);
@@ -273,7 +273,7 @@ describe('engines that hear each other', () => {
     for (const node of wires.nodes.values()) expect(known(node, 'a')).toEqual({ log: 'two' });
   });
 
-  it('find by digests what no push brought', () => {
+  it('repair through digests the changes that no push has delivered', () => {
     const wires = new Wires(['a', 'b', 'c']);
     for (const node of wires.nodes.values()) openRegistry(node, epoch);
     wires.run(1_500);
@@ -314,7 +314,7 @@ describe('engines that hear each other', () => {
     expect(viewOf(again).self.epoch).toBeGreaterThan(epoch);
   });
 
-  it('say nothing on the side channel but digests once all is known', () => {
+  it('send only digests once their catalogues agree', () => {
     const wires = new Wires(['a', 'b', 'c']);
     for (const node of wires.nodes.values()) openRegistry(node, epoch);
     put(wires.node('a'), { web: 'one' });

@@ -84,7 +84,7 @@ describe('a suspicion', () => {
     { accusers: ['a', 'foo', 'bar', 'baz'], confirmed: 3, ms: 500 },
     { accusers: ['a', 'foo', 'bar', 'baz', 'zoo'], confirmed: 3, ms: 500 },
   ])(
-    'that 3 can shorten ends after $ms ms with the accusers $accusers, and once only',
+    'that expects 3 confirmations ends once, after $ms ms, with the accusers $accusers',
     ({ accusers, confirmed, ms }) => {
       const timing = { probeIntervalMs: 100, suspicionMult: 5, suspicionMaxTimeoutMult: 4 };
       const node = suspecting(6, timing);
@@ -105,7 +105,7 @@ describe('a suspicion', () => {
   );
 
   // Go: TestSuspicion_Timer_ZeroK
-  it('that nobody is there to confirm lasts the least, and another accuser is no news', () => {
+  it('that expects no confirmation has the minimum timeout, and ignores another accuser', () => {
     const node = suspecting(3, { suspicionMult: 4, suspicionMaxTimeoutMult: 1200 });
     node.hear('c', suspect('b', 'c'));
     expect(node.facts('suspicion-confirmed')).toEqual([]);
@@ -176,7 +176,7 @@ describe('a probe', () => {
   );
 
   // Go: TestMemberList_ProbeNode_FallbackTCP, TestTCPPing
-  it('that neither packets nor the stream get through suspects in its own time', () => {
+  it('that fails over UDP and TCP suspects the member only at the end of the probe interval', () => {
     const { node, target } = probing();
     const start = node.now;
     node.advance(600);
@@ -189,7 +189,7 @@ describe('a probe', () => {
   });
 
   // Go: TestTCPPing
-  it('takes nothing but an ack for an answer on its stream', () => {
+  it('accepts only an ack as the answer on its stream', () => {
     const { node, target } = probing();
     node.advance(600);
     const exchange = node.exchanges()[0]?.exchange ?? 0;
@@ -200,7 +200,7 @@ describe('a probe', () => {
 
   // Go: TestMemberlist_FailedRemote
   // Differs from TestMemberlist_FailedRemote: Only answers decide a probe, not errors of sockets.
-  it('is judged by answers alone, whatever sending came to', () => {
+  it('succeeds if an ack arrives, however its stream has failed', () => {
     for (const reason of ['refused', 'unreachable', 'closed', 'timeout'] as const) {
       const { node, target } = probing();
       node.advance(600);
@@ -276,7 +276,7 @@ describe('a probe for another', () => {
   });
 
   // Go: TestMemberList_invokeAckHandler
-  it('passes one ack on, and none that nobody waits for', () => {
+  it('forwards one ack, and drops unexpected acks', () => {
     const node = new Harness();
     node.hear('c', ack(9));
     expect(node.sentOf('ack')).toEqual([]);
@@ -292,7 +292,7 @@ describe('a probe for another', () => {
     expect(node.sentOf('ack')).toEqual([ack(77)]);
   });
 
-  it('goes to the own port where an old member names none, as in Go', () => {
+  it('pings the target at this node’s own port number if an old member names no port, as in Go', () => {
     const node = new Harness({ advertise: { ...addressOf('a'), port: 7_000 } });
     node.hear('b', {
       ...ping({ sequence: 77, node: 'c', sourceNode: 'b' }),

@@ -87,7 +87,7 @@ describe('a node that is pinged', () => {
 describe('a node that probes', () => {
   // Go: TestSerf_Coordinates, TestMemberlist_PingDelegate
   // Go: TestMemberList_invokeAckHandler_Channel_Ack
-  it('learns where the other is and moves itself, and counts as being where it moved to', () => {
+  it('stores the peer’s coordinate, and updates its own', () => {
     const node = probing();
     expect([...node.engine.coordinates]).toEqual([['a', origin]]);
     answer(node, payloadOf(place));
@@ -98,7 +98,7 @@ describe('a node that probes', () => {
   });
 
   // Go: TestMemberlist_PingDelegate
-  it('takes the time between ping and ack as the way there and back', () => {
+  it('measures the round trip as the time between ping and ack', () => {
     const [near, far] = [20, 200].map((rttMs) => {
       const node = probing();
       for (let round = 0; round < 30; round += 1) {
@@ -114,7 +114,7 @@ describe('a node that probes', () => {
     expect(far).toBeLessThan(0.3);
   });
 
-  it('takes nothing from acks that carry nothing', () => {
+  it('learns no coordinate from an ack without a payload', () => {
     for (const payload of [null, new Uint8Array()]) {
       const node = probing();
       answer(node, payload);
@@ -123,7 +123,7 @@ describe('a node that probes', () => {
     }
   });
 
-  it('takes nothing from acks that come late, perhaps by a relay, or by a stream', () => {
+  it('learns no coordinate from a late ack, which may be relayed, or from an ack on a stream', () => {
     const late = probing();
     answer(late, payloadOf(place), 501);
     expect([...late.engine.coordinates]).toEqual([['a', origin]]);
@@ -137,7 +137,7 @@ describe('a node that probes', () => {
   });
 
   // Go: TestMemberList_invokeAckHandler
-  it('takes nothing from acks that it did not ask for, or twice', () => {
+  it('learns no coordinate from an unexpected or repeated ack', () => {
     const node = probing();
     const { sequence, ...ack } = ackOf(node, payloadOf(place));
     node.hear('b', { ...ack, sequence: sequence + 1 });
@@ -150,7 +150,7 @@ describe('a node that probes', () => {
   });
 
   // Go: TestSerf_Coordinates
-  it('forgets where a member is when it is reaped', () => {
+  it('forgets the coordinate of a reaped member', () => {
     const node = probing({ reconnectTimeoutMs: 1_000, reapIntervalMs: 500 });
     answer(node, payloadOf(place));
     expect(node.engine.coordinates.has('b')).toBe(true);
@@ -161,7 +161,7 @@ describe('a node that probes', () => {
     expect([...node.engine.coordinates.keys()]).toEqual(['a']);
   });
 
-  it('forgets where a member is when it is pruned, even if that answers after all', () => {
+  it('forgets the coordinate of a pruned member, even if that member still answers', () => {
     const node = probing();
     answer(node, payloadOf(place));
     nextPing(node);

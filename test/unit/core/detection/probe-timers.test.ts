@@ -11,14 +11,14 @@ function probing(): Harness {
   return node;
 }
 
-it('counts every timer of an unanswered probe as a timeout', () => {
+it('the engine counts every timer of an unanswered probe as a timeout', () => {
   const node = probing();
   expect(node.engine.timeoutAt).toBe(node.now + 500);
   node.advance(500);
   expect(node.engine.timeoutAt).toBeCloseTo(node.now + 500);
 });
 
-it('does not count the start of the next probe after an ack', () => {
+it('the engine does not count the start of the next probe after an ack', () => {
   const node = probing();
   node.hear('b', { kind: 'ack', sequence: node.sentOf('ping')[0]?.sequence ?? 0, payload: null });
   expect(node.engine.deadline).toBe(node.now + 1_000);

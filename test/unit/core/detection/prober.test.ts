@@ -88,7 +88,7 @@ describe('a probe', () => {
   });
 
   // Go: TestTCPPing
-  it('is not saved by an answer on the stream to another question', () => {
+  it('ignores an ack on its stream that has another sequence number', () => {
     const { node, ping } = probing();
     node.advance(500);
     const exchange = node.exchanges()[0]?.exchange ?? 0;
@@ -107,7 +107,7 @@ describe('a probe', () => {
     expect(node.exchanges()).toHaveLength(0);
   });
 
-  it('costs no local health when every relay says that it has not heard either', () => {
+  it('costs no local health if every relay sends a nack', () => {
     const { node, ping } = probing();
     node.advance(600);
     const relays = node.sent.filter(({ message }) => message.kind === 'indirect-ping');
@@ -160,7 +160,7 @@ describe('a probe', () => {
 });
 
 describe('a pause of this process', () => {
-  it('gives those under suspicion as much time more', () => {
+  it('extends the running suspicions by its length', () => {
     const node = new Harness();
     node.hear('b', alive('b'), { kind: 'suspect', node: 'b', incarnation: 1, from: 'c' });
     node.now += 30_000;
@@ -192,7 +192,7 @@ describe('a ping', () => {
   });
 
   // Go: TestMemberList_Ping, TestHandlePing
-  it('is acknowledged to where it came from, or to where it says', () => {
+  it('is acknowledged to its sender, or to the source address that it names', () => {
     const node = new Harness();
     node.hear('b', ping('a'));
     const { ip } = addressOf('c');
@@ -202,7 +202,7 @@ describe('a ping', () => {
     expect(acks[0]?.message).toMatchObject({ kind: 'ack', sequence: 42 });
   });
 
-  it('of a node that counts as dead is answered with that too, which it may refute', () => {
+  it('from a node that is listed as dead is also answered with the dead message, so that the node can refute it', () => {
     const node = new Harness();
     const dead = { kind: 'dead', incarnation: 1, node: 'b', from: 'c' } as const;
     node.hear('b', alive('b'));

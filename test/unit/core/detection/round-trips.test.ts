@@ -20,7 +20,7 @@ function ack(node: Harness): void {
   node.hear('b', { kind: 'ack', sequence: node.sentOf('ping')[0]!.sequence, payload: null });
 }
 
-it('ignores one slow ack, and takes an unknown member to be as far as the farthest', () => {
+it('the estimate of round trips ignores one slow ack, and takes an unknown member to be as far as the farthest', () => {
   const trips = new RoundTrips();
   for (const ms of [2, 400]) trips.measured('near', ms);
   trips.measured('far', 100);

@@ -10,13 +10,13 @@ import { addressOf, alive, Harness } from '../harness.ts';
 type Dial = Extract<Output, { kind: 'exchange' }>;
 
 describe('tethers', () => {
-  it('are dialled to the next two on the ring once nobody comes any more', () => {
+  it('are dialled to the next two members on the ring once the joins have stopped', () => {
     const node = withPeers('bcde');
     expect(dialled(node)).toEqual(['b', 'c']);
     for (const dial of dials(node)) expect(dial.tether).toBeGreaterThan(0);
   });
 
-  it('are dialled at once by who has none, and not again while others come', () => {
+  it('are dialled at once by a node that has none, and not again while others join', () => {
     const node = new Harness({ tethers: true, name: 'a', probeIntervalMs: 3_600_000 });
     node.hear('m', alive('m'), alive('x'));
     node.advance(200);
@@ -42,7 +42,7 @@ describe('tethers', () => {
     expect(node.engine.stats().tethers).toBe(2);
   });
 
-  it('are asked for again, ever more seldom, where there was no room', () => {
+  it('are retried with back-off if the peer had no room', () => {
     const node = withPeers('b');
     replied(node, dials(node)[0] as Dial, 0);
     node.advance(9_000);
@@ -55,7 +55,7 @@ describe('tethers', () => {
     expect(dialled(node)).toHaveLength(3);
   });
 
-  it('are asked for again, ever more seldom, where nobody could be reached', () => {
+  it('are retried with back-off if the peer was unreachable', () => {
     const node = withPeers('b');
     const failure = { reason: 'timeout', text: 'no answer' } as const;
     for (const [dialledBefore, waitMs] of [9_000, 19_000].entries()) {
@@ -68,7 +68,7 @@ describe('tethers', () => {
     }
   });
 
-  it('move to a nearer neighbour, and only then let go of the old one', () => {
+  it('move to a nearer neighbour before the old tether is closed', () => {
     const node = withPeers('bd');
     const [, far] = holdAll(node);
     node.hear('c', alive('c'));
@@ -80,7 +80,7 @@ describe('tethers', () => {
     expect(released(node)).toEqual([far]);
   });
 
-  it('are held for those that ask, as long as there is room', () => {
+  it('are accepted from other members up to a limit', () => {
     const node = new Harness({ tethers: true, name: 'a' });
     const names = Array.from({ length: tethersAcceptedMax + 1 }, (_, index) =>
       String.fromCodePoint(98 + index),
@@ -106,7 +106,7 @@ describe('tethers', () => {
     expect(asked(node, 'b').message).toEqual({ kind: 'ack', sequence: 7, payload: null });
   });
 
-  it('are let go of when the node leaves, or the other has', () => {
+  it('are closed when either node leaves', () => {
     const node = withPeers('bc');
     const [first, second] = holdAll(node);
     node.hear('b', { kind: 'dead', incarnation: 1, node: 'b', from: 'b' });

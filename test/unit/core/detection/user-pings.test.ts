@@ -30,7 +30,7 @@ const ack = (sequence: number) => ({ kind: 'ack', sequence, payload: null }) as 
 
 describe('a ping of the user', () => {
   // Go: TestMemberList_Ping
-  it('is a packet as large as those of gossip, and is answered by the time until its ack', () => {
+  it('is as large as a gossip packet, and reports the time until its ack', () => {
     const node = knowing({ packetOverheadBytes: 45 });
     const id = node.command(ping());
     expect(sizes(node)).toEqual([1_400 - 45]);
@@ -70,7 +70,7 @@ describe('a ping of the user', () => {
     expect(node.outputs.filter(({ kind }) => kind === 'answered')).toHaveLength(1);
   });
 
-  it('by a stream carries its size there, and has its ack back by the stream', () => {
+  it('by a stream sends the requested size, and gets its ack on that stream', () => {
     const node = knowing();
     const id = node.command(ping({ over: 'tcp', bytes: 20_000 }));
     const [exchange] = node.exchanges();
@@ -83,7 +83,7 @@ describe('a ping of the user', () => {
     expect(node.result(id)).toMatchObject({ ok: true, value: { rttMs: 0 } });
   });
 
-  it('by a stream says what became of the stream', () => {
+  it('by a stream reports why the stream failed', () => {
     const node = knowing();
     const ids = [node.command(ping({ over: 'tcp' })), node.command(ping({ over: 'tcp' }))];
     const [first, second] = node.exchanges();

@@ -32,13 +32,13 @@ function stateOf(node: Harness): PushPull {
   });
 }
 
-it('stops repeating the joins that the partner of a push/pull knows', () => {
+it('a node with a gossip backlog stops repeating the joins that the partner of a push/pull knows', () => {
   const node = afterJoins(100);
   node.pushPullReply(stateOf(afterJoins(80)));
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 20 + ownAlive, intentQueue: 20 });
 });
 
-it('makes one more push/pull in place of the gossip', () => {
+it('a node with a gossip backlog makes one more push/pull in place of the gossip', () => {
   const node = afterJoins(100);
   node.pushPullReply(stateOf(afterJoins(100)));
   node.clear();
@@ -46,7 +46,7 @@ it('makes one more push/pull in place of the gossip', () => {
   expect(node.exchanges()).toMatchObject([{ request: { kind: 'push-pull' } }]);
 });
 
-it('keeps gossiping newer messages, suspicions, deaths and leaves', () => {
+it('a node with a gossip backlog keeps gossiping newer messages, suspicions, deaths and leaves', () => {
   const node = afterJoins(100);
   const before = stateOf(afterJoins(100));
   node.hear('n', alive('n1', 2));
@@ -59,13 +59,13 @@ it('keeps gossiping newer messages, suspicions, deaths and leaves', () => {
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 2 });
 });
 
-it('resumes gossiping alive messages once the cluster has stopped growing', () => {
+it('a node with a gossip backlog resumes gossiping alive messages once the cluster has stopped growing', () => {
   const node = afterJoins(100);
   node.pushPullReply(stateOf(node));
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 100 + ownAlive, intentQueue: 0 });
 });
 
-it('keeps gossiping alive messages if it has returned from a failure itself', () => {
+it('a node with a gossip backlog keeps gossiping alive messages if it has returned from a failure itself', () => {
   const node = afterJoins(100);
   node.hear('n', { kind: 'dead', incarnation: 1, node: 'a', from: 'n9' });
   node.pushPullReply(stateOf(afterJoins(100)));
@@ -75,7 +75,7 @@ it('keeps gossiping alive messages if it has returned from a failure itself', ()
 it.each([
   { what: 'were never sent', count: 100, gossipMs: 0 },
   { what: 'are few', count: 60, gossipMs: 400 },
-])('keeps messages that $what', ({ count, gossipMs }) => {
+])('a node with a gossip backlog keeps messages that $what', ({ count, gossipMs }) => {
   const node = afterJoins(count, gossipMs);
   const { queueSizes } = node.engine;
   expect(queueSizes.intentQueue).toBeGreaterThan(50);

@@ -52,7 +52,7 @@ describe('the broadcast queue', () => {
   });
 
   // Go: TestBroadcastFinished
-  it('lets a message go after its last transmission, and says so once', () => {
+  it('drops a message after its last transmission, and reports that once', () => {
     const queue = new BroadcastQueue(100);
     let finished = 0;
     queue.add(bytes(10), undefined, () => (finished += 1));
@@ -72,7 +72,7 @@ describe('the broadcast queue', () => {
     expect(queue.size).toBe(0);
   });
 
-  it('lends messages without counting it when there is no limit to count to', () => {
+  it('counts no transmission if the caller gives no retransmit limit', () => {
     const queue = new BroadcastQueue(100);
     for (const length of [30, 20, 10]) queue.add(bytes(length));
     const parts: Uint8Array[] = [];
@@ -83,7 +83,7 @@ describe('the broadcast queue', () => {
     expect(take(queue, 1000, 1)).toEqual([30, 20, 10]);
   });
 
-  it('replaces older news about the same node, whose waiter hears that it is finished', () => {
+  it('replaces an older message about the same node, and calls its callback', () => {
     const queue = new BroadcastQueue(100);
     let finished = 0;
     queue.add(bytes(10, 1), 'node', () => (finished += 1));
@@ -93,7 +93,7 @@ describe('the broadcast queue', () => {
     expect(take(queue, 100)).toEqual([20]);
   });
 
-  it('lets a waiter that runs on replacement queue again', () => {
+  it('lets the callback of a replaced message add another message', () => {
     const queue = new BroadcastQueue(100);
     queue.add(bytes(10, 1), 'node', () => queue.add(bytes(30), 'other'));
     queue.add(bytes(20, 2), 'node');

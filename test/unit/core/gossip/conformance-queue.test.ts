@@ -56,7 +56,7 @@ describe('the broadcast queue', () => {
   });
 
   // Go: TestTransmitLimited_GetBroadcasts_Limit
-  it('gives 3, 3, 2 and then none of four messages that may go twice', () => {
+  it('gives 3, 3, 2 and then none of four messages with a limit of two transmissions', () => {
     const queue = queueOf(four);
     const transmitsMax = retransmitLimit(1, 10);
     expect(transmitsMax).toBe(2);
@@ -68,7 +68,7 @@ describe('the broadcast queue', () => {
   });
 
   // Go: TestTransmitLimited_Prune
-  it('keeps the newest two of four when it has room for two, and says so of the others', () => {
+  it('keeps the newest two of four when it has room for two, and reports the others as finished', () => {
     const queue = new BroadcastQueue(2);
     const finished: string[] = [];
     for (const text of four) {
@@ -105,7 +105,7 @@ describe('the broadcast queue', () => {
 
 describe('formulas', () => {
   // Go: TestPushPullScale
-  it('leave the push/pull interval to 32 nodes, double it to 64, triple it to 128', () => {
+  it('keep the push/pull interval up to 32 nodes, double it up to 64, and triple it up to 128', () => {
     for (let nodes = 0; nodes <= 128; nodes += 1) {
       const factor = nodes <= 32 ? 1 : nodes <= 64 ? 2 : 3;
       expect(pushPullIntervalMs(1000, nodes), `${nodes} nodes`).toBe(factor * 1000);

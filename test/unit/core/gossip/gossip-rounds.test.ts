@@ -34,13 +34,13 @@ function transmissions(node: Harness): number[] {
   return counts;
 }
 
-it('has sent each event eight times soon after the stream has ended', () => {
+it('a node has sent each event eight times soon after the stream has ended', () => {
   const node = afterStream();
   node.advance(1_600);
   expect(new Set(transmissions(node))).toEqual(new Set([8]));
 });
 
-it('retransmits a membership change at the usual pace', () => {
+it('a node retransmits a membership change at the usual pace', () => {
   const node = afterStream();
   node.clear();
   node.hear('b', alive('k'));

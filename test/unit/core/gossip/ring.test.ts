@@ -20,7 +20,7 @@ describe('the ring of live nodes', () => {
     return { count: list.length, list: () => [...list] };
   }
 
-  it('has the same order everywhere: that of code units', () => {
+  it('is sorted by code units, so that all nodes have the same order', () => {
     expect(new Ring().names(0, live(names))).toEqual(['B', 'a', 'c', 'ä']);
   });
 
@@ -94,7 +94,7 @@ describe('the nodes that forward a broadcast', () => {
     }
   });
 
-  it('burden nobody more than others', () => {
+  it('share the load equally', () => {
     const heard = new Map<number, number>();
     for (let place = 0; place < 30; place += 1) {
       for (const to of relayIndexes(place, 30, 3)) heard.set(to, (heard.get(to) ?? 0) + 1);
@@ -103,7 +103,7 @@ describe('the nodes that forward a broadcast', () => {
     expect(heard.size).toBe(30);
   });
 
-  it('lead everybody to as many others in the steps beyond the degree', () => {
+  it('give each node one further distinct sender for each step beyond the degree', () => {
     const steps = Array.from({ length: 12 }, (_, index) => index + 1);
     for (const size of [13, 99, 100]) {
       const heard = new Map<number, Set<number>>();

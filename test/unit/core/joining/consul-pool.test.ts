@@ -14,7 +14,7 @@ const found = (name: string, tags: Readonly<Record<string, string>>) => ({
 });
 
 describe('the pool of Consul', () => {
-  it('has servers and clients of one datacenter and segment, and plain Serf agents', () => {
+  it('accepts servers and clients of one datacenter and segment, and plain Serf agents', () => {
     const members = [
       found('s1', server),
       found('c1', { role: 'node', dc: 'dc1' }),
@@ -28,7 +28,7 @@ describe('the pool of Consul', () => {
     expect(foreignPool(pool, [...members, apart])).toContain("c3 is in Consul's segment 'a'");
   });
 
-  it('is not the one of the servers of all datacenters', () => {
+  it('is told apart from Consul’s WAN pool', () => {
     const { wan_join_port: _port, ...wide } = server;
     const wan = [found('s1.dc1', wide), found('s1.dc2', { ...wide, dc: 'dc2' })];
     expect(foreignPool(pool, wan)).toContain('WAN pool');
@@ -36,7 +36,7 @@ describe('the pool of Consul', () => {
     expect(foreignPool(pool, [found('s1', wide)])).toBeUndefined();
   });
 
-  it('keeps those out who join through this node, but asks at joins only', () => {
+  it('refuses a member of another datacenter at a join, but not at a later push/pull', () => {
     const node = new Harness({ consulPool: pool });
     const tags = codec.encodeTags(
       new Map([

@@ -32,7 +32,7 @@ function joined(count: number, everyMs = 0, seed = new Harness()): Harness {
   return seed;
 }
 
-it('answers four joins at once, and the rest of a burst together when the burst ends', () => {
+it('a seed answers four joins at once, and the rest of a burst together when the burst ends', () => {
   const seed = joined(7, 10);
   seed.advance(19);
   expect(replies(seed)).toEqual([1, 2, 3, 4]);
@@ -43,7 +43,7 @@ it('answers four joins at once, and the rest of a burst together when the burst 
   expect(replies(seed)).toHaveLength(8);
 });
 
-it('waits longer for a further join in a large cluster', () => {
+it('a seed waits longer for a further join in a large cluster', () => {
   const seed = joined(64);
   seed.advance(49);
   expect(replies(seed)).toHaveLength(4);
@@ -51,7 +51,7 @@ it('waits longer for a further join in a large cluster', () => {
   expect(replies(seed)).toHaveLength(64);
 });
 
-it('answers joins that are far apart at once', () => {
+it('a seed answers joins that are far apart at once', () => {
   expect(replies(joined(7, 50))).toEqual([1, 2, 3, 4, 5, 6, 7]);
 });
 
@@ -59,7 +59,7 @@ it.each([
   { streamTimeoutMs: 10_000, batch: 25 },
   { streamTimeoutMs: 400, batch: 10 },
 ])(
-  'answers in time during a long burst, with a timeout of $streamTimeoutMs ms',
+  'a seed answers in time during a long burst, with a timeout of $streamTimeoutMs ms',
   ({ streamTimeoutMs, batch }) => {
     const seed = joined(4 + batch + 1, 10, new Harness({ streamTimeoutMs }));
     expect(replies(seed)).toHaveLength(4 + batch);
@@ -68,20 +68,20 @@ it.each([
   },
 );
 
-it('keeps neither more than 128 joins nor a large state', () => {
+it('a seed keeps neither more than 128 joins nor a large state', () => {
   const seed = joined(140);
   expect(replies(seed)).toHaveLength(4 + 128);
   join(seed, 141, new Uint8Array(4_097));
   expect(replies(seed)).toHaveLength(4 + 128 + 1);
 });
 
-it('answers a known name at once', () => {
+it('a seed answers a known name at once', () => {
   const seed = joined(6);
   join(seed, 1);
   expect(replies(seed)).toEqual([1, 2, 3, 4, 5]);
 });
 
-it('merges the state as it was received, though its buffer is reused', () => {
+it('a seed merges the state as it was received, though its buffer is reused', () => {
   const seed = joined(4);
   const times = { time: 70, eventTime: 1, queryTime: 1 };
   const state = codec.encodeSerf({
@@ -97,7 +97,7 @@ it('merges the state as it was received, though its buffer is reused', () => {
   expect(seed.engine.clocks.memberTime).toBe(70);
 });
 
-it('sends the newcomers of a burst to the members that were answered before', () => {
+it('a seed sends the newcomers of a burst to the members that were answered before', () => {
   const seed = joined(7, 0, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
   seed.advance(50);
   const told = seed.sent.flatMap(({ to, message }) =>
@@ -113,13 +113,16 @@ it('sends the newcomers of a burst to the members that were answered before', ()
 it.each([
   { members: 64, receivers: 63 },
   { members: 65, receivers: 0 },
-])('sends them to $receivers others if there are $members members', ({ members, receivers }) => {
-  const seed = joined(members - 5, 50, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
-  seed.advance(50);
-  for (let stream = 101; stream <= 110; stream += 1) join(seed, stream);
-  seed.advance(50);
-  expect(new Set(seed.sent.map(({ to }) => to.port)).size).toBe(receivers);
-});
+])(
+  'a seed sends the newcomers to $receivers others if there are $members members',
+  ({ members, receivers }) => {
+    const seed = joined(members - 5, 50, new Harness({ gossipNodes: 0, probeIntervalMs: 1e9 }));
+    seed.advance(50);
+    for (let stream = 101; stream <= 110; stream += 1) join(seed, stream);
+    seed.advance(50);
+    expect(new Set(seed.sent.map(({ to }) => to.port)).size).toBe(receivers);
+  },
+);
 
 describe('joins whose connections are open at the same time', () => {
   function joinedTogether(count: number, seed = new Harness({ tethers: true })): Harness {
@@ -191,7 +194,7 @@ describe('a newcomer', () => {
   it.each([
     ['that was answered alone', []],
     ['that finds its earlier process in the reply', [alive('a', 5)]],
-  ])('%s does both at once', (_, listed) => {
+  ])('%s gossips the joins and its intent at once', (_, listed) => {
     const node = newcomer(...listed);
     node.advance(200);
     expect(doings(node)).toEqual({ gossips: true, announces: true });

@@ -38,7 +38,7 @@ const state = (nodes: NodeEntry[], userState = serfState(), join = false): PushP
 
 describe('a push/pull request', () => {
   // Go: TestTCPPushPull
-  it('is answered with everything known before what it brings is merged, its join flag echoed', () => {
+  it('is answered with the local state from before the merge, and with the same join flag', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
     const reply = node.pushPullReply(state([entry('b')], serfState(), true));
     expect(reply.join).toBe(true);
@@ -83,7 +83,7 @@ describe('merging', () => {
     expect(node.engine.stats().drops.malformed).toBe(1);
   });
 
-  it('is refused as a whole when protocol versions do not meet', () => {
+  it('is refused as a whole when protocol versions are incompatible', () => {
     const node = new Harness();
     const strange = entry('c', { versions: Uint8Array.of(1, 5, 2, 6, 7, 6) });
     node.pushPullReply(state([entry('b'), strange]));
@@ -185,7 +185,7 @@ describe('joining', () => {
     // The one that was dialled has left, and nobody else is there.
     ['left', [entry('b', { state: 3 })]],
     ['left', [entry('a'), entry('b', { state: 3 })]],
-  ])('reaches nobody where nobody else is alive: %s', (reason, nodes) => {
+  ])('fails if the reply lists no other live member: %s', (reason, nodes) => {
     const node = new Harness();
     const id = node.command({ kind: 'join', targets: [target], ignoreOld: false });
     const exchange = node.exchanges()[0]?.exchange ?? 0;
@@ -251,7 +251,7 @@ describe('an event that overtakes the answer to a join', () => {
 describe('an extra push/pull', () => {
   const names = Array.from({ length: 20 }, (_, index) => String.fromCodePoint(98 + index));
 
-  it('follows soon when many join at once, and again with growing distance', () => {
+  it('follows soon when many join at once, and again at growing intervals', () => {
     const node = new Harness({ pushPullIntervalMs: 1_000_000, streamProbes: false });
     node.hear('b', ...names.slice(0, 10).map((name) => alive(name)));
     node.advance(260);

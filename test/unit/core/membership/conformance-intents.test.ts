@@ -32,7 +32,7 @@ describe('a fresh node', () => {
   // Go: TestSerfStats, TestCreate_checkBroadcastQueueMetrics, TestMemberlist_PushPull
   // Differs from TestCreate_checkBroadcastQueueMetrics: The queue's length is not sampled on a
   // timer; `stats()` has it at any time.
-  it('has clocks of 1, itself for a member, and nothing wrong with it', () => {
+  it('has all clocks at 1, lists only itself, and is healthy', () => {
     const node = new Harness();
     expect(node.engine.stats()).toMatchObject({
       members: 1,
@@ -50,7 +50,7 @@ describe('a fresh node', () => {
   });
 
   // Go: TestSerfProtocolVersion, TestCreate, TestMemberlistProtocolVersion, TestAdvertiseAddr
-  it('says which versions it speaks and where it is reached', () => {
+  it('announces its protocol versions and its address', () => {
     const advertise = { ip: '127.0.0.77', port: 9000 };
     const node = new Harness({ advertise });
     expect(node.member('a')).toMatchObject({ ...advertise, versions: ownVersions });
@@ -100,7 +100,7 @@ describe('the recent intents', () => {
   });
 
   // Go: TestSerf_join_pendingIntent, TestSerf_join_pendingIntents
-  it('decide how a member appears: by the later one of two', () => {
+  it('give a new member the status of the later of two intents', () => {
     const node = new Harness();
     node.hearSerf('b', join('one', 5));
     node.hearSerf('b', join('two', 5));
@@ -182,7 +182,7 @@ describe('a member', () => {
   });
 
   // Go: TestSerf_reconnect_sameIP
-  it('that failed on the same IP as this node is called on at its own port', () => {
+  it('that failed on this node’s IP is reconnected at its own port', () => {
     const node = new Harness({ reconnectIntervalMs: 30_000, streamProbes: false });
     const address = Uint8Array.of(127, 0, 0, 1);
     node.hear('b', alive('b', 1, { address, port: 9000 }));
@@ -193,7 +193,7 @@ describe('a member', () => {
   });
 
   // Go: TestSerf_Reap, TestRemoveOldMember
-  it('that is reaped is gone alone', () => {
+  it('is reaped without affecting live or recently failed members', () => {
     const node = new Harness({ reconnectTimeoutMs: 5000, reapIntervalMs: 1000 });
     node.hear('b', alive('b'), alive('c'), alive('d'));
     node.hearAndVerify('b', dead('b'));
@@ -274,7 +274,7 @@ describe('the state for a push/pull', () => {
 
 describe('the alive filter', () => {
   // Go: TestMemberlist_Join_Cancel_Passive
-  it('that refuses everybody lets a join succeed that brings nobody', () => {
+  it('that refuses everybody lets a join succeed, but adds no member', () => {
     const consults = { merge: false, alive: true, timeoutMs: 1000, acceptOnTimeout: false };
     const node = new Harness({ consults });
     const other = new Harness({ name: 'b', advertise: addressOf('b') });

@@ -179,7 +179,7 @@ const push = (nodes: readonly NodeEntry[]): PushPull => ({
 
 describe('a remote state', () => {
   // Go: TestMemberList_MergeState
-  it('with an ended suspicion, two new ones and a new node has one node join', () => {
+  it('ends one suspicion, starts two and adds a new node, and reports only that join', () => {
     const node = settled('b', 'c', 'd');
     node.hear('c', suspect('b'));
     node.clear();
@@ -253,7 +253,7 @@ describe('a remote state', () => {
 
 describe('gossip', () => {
   // Go: TestMemberlist_Gossip
-  it('of all three that are known reaches a peer', () => {
+  it('tells a peer about all three known nodes', () => {
     const node = new Harness();
     node.hear('c', alive('b'), alive('c'));
     node.advance(1000);
@@ -264,7 +264,7 @@ describe('gossip', () => {
   });
 
   // Go: TestMemberlist_GossipToDead
-  it('goes to who died 20 ms ago, and not to who died 200 ms ago, when 100 ms are the limit', () => {
+  it('goes to a node that died 20 ms ago but not 200 ms ago, if the limit is 100 ms', () => {
     const told = (agoMs: number): boolean => {
       const node = new Harness({ gossipToTheDeadMs: 100, gossipIntervalMs: 10 });
       node.hear('b', alive('b'));

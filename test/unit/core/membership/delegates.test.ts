@@ -30,7 +30,7 @@ describe('the alive filter', () => {
     expect(node.member('b')).toMatchObject({ status: 'alive', incarnation: 3 });
   });
 
-  it('is not asked about a claim that brings nothing new, and is about new tags', () => {
+  it('is asked about new tags, but not about a claim that changes nothing', () => {
     const node = new Harness({ consults });
     node.hear('b', alive('b'));
     settle(node, accept);

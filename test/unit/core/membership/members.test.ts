@@ -176,7 +176,7 @@ describe('a pruning intent', () => {
     expect(node.facts('member-reaped')).toHaveLength(1);
   });
 
-  it('about a member that is up and objects is forgotten itself', () => {
+  it('is dropped if the live member refutes it', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('d', leave('b', 4, true));

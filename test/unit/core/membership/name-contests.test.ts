@@ -109,7 +109,7 @@ describe('a claim from another address', () => {
     expect(node.member('b')).toMatchObject(after);
   });
 
-  it('goes with the suspicion that the member refutes', () => {
+  it('is dropped if the member refutes its suspicion', () => {
     const node = acquainted();
     node.hear('c', elsewhere(4));
     node.advance(newsMs + 500);

@@ -196,7 +196,7 @@ describe('a suspicion', () => {
     expect(node.sent).toEqual([{ to: addressOf('c'), message: alive('b', 3) }]);
   });
 
-  it('of this node that was refuted is answered so to each who has missed it', () => {
+  it('of this node that was already refuted gets the refutation again, for each sender that missed it', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'), suspect('a', 1));
     node.clear();

@@ -41,7 +41,7 @@ function pair(...installed: readonly string[]) {
 
 describe('the keys of two members', () => {
   // Go: TestSerf_InstallKey
-  it('have a new one on both when it is installed, and the same primary as before', () => {
+  it('include a new key on both after an install, and keep their primary', () => {
     const { run, all } = pair(first, third);
     expect(run('install', second)).toMatchObject({ nodes: 2, responses: 2, errors: 0 });
     const expected = [first, third, second].map(key);
@@ -49,7 +49,7 @@ describe('the keys of two members', () => {
   });
 
   // Go: TestSerf_UseKey
-  it('have another primary on both when it is used; one that is not installed is an error', () => {
+  it('get a new primary on both after a use, which fails for a key that is not installed', () => {
     const { run, all } = pair(first, second);
     expect(run('use', second).errors).toBe(0);
     expect(all().map(([primary]) => primary)).toEqual([key(second), key(second)]);
@@ -61,7 +61,7 @@ describe('the keys of two members', () => {
   });
 
   // Go: TestSerf_RemoveKey
-  it('are without one on both when it is removed, and removing it again is fine', () => {
+  it('lose a removed key on both, and a second removal succeeds too', () => {
     const { run, all } = pair(first, third);
     expect(run('remove', third).errors).toBe(0);
     expect(all()).toEqual([[key(first)], [key(first)]]);

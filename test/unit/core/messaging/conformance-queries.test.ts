@@ -22,9 +22,9 @@ const query = (changes: Partial<Extract<Command, { kind: 'query' }>> = {}): Comm
   ...changes,
 });
 
-describe('asking', () => {
+describe('a query of this node', () => {
   // Go: TestSerf_Query_sizeLimit, TestSerf_Query_sizeLimitIncreased
-  it('1,024 bytes is too much, unless the limit is raised to twice that', () => {
+  it('with 1,024 bytes is refused, unless the limit is doubled', () => {
     const refused = new Harness();
     const result = refused.result(refused.command(query()));
     expect(result?.ok === false && result.error.code).toBe('ERR_QUERY_SIZE');
@@ -166,7 +166,7 @@ describe('a user event', () => {
   });
 });
 
-describe('a query of the cluster itself', () => {
+describe('an internal query', () => {
   // Go: TestInternalQueryName
   it('has a name that starts with _serf_', () => {
     expect(internalQueries.conflict).toBe('_serf_conflict');

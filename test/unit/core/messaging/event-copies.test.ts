@@ -13,7 +13,7 @@ function eventAt(time: number, lastByte = 0) {
 
 const delivered = ({ outputs }: Harness) => outputs.filter(({ kind }) => kind === 'user-event');
 
-it('decodes only the first copy of each recent event, and counts all copies', () => {
+it('a node decodes only the first copy of each recent event, and counts all copies', () => {
   const decodeSerf = vi.fn<typeof codec.decodeSerf>((bytes) => codec.decodeSerf(bytes));
   const node = new Harness({}, { codec: { ...codec, decodeSerf } });
   for (const from of ['b', 'c', 'd']) {
@@ -24,20 +24,20 @@ it('decodes only the first copy of each recent event, and counts all copies', ()
   expect(node.engine.stats().measures.messageBytesReceived.count).toBe(300);
 });
 
-it('tells events apart that differ only in their last byte', () => {
+it('a node tells events apart that differ only in their last byte', () => {
   const node = new Harness();
   for (const lastByte of [1, 2, 1, 2]) node.hearSerf('b', eventAt(5, lastByte));
   expect(delivered(node)).toHaveLength(2);
 });
 
-it('recognises a copy with another encoding', () => {
+it('a node recognises a copy with another encoding', () => {
   const node = new Harness();
   node.hearSerf('b', eventAt(5));
   node.hearSerf('c', { ...eventAt(5), coalesce: true });
   expect(delivered(node)).toHaveLength(1);
 });
 
-it('forwards a new event at once if it shares a packet with a copy', () => {
+it('a node forwards a new event at once if it shares a packet with a copy', () => {
   const node = new Harness({ probeIntervalMs: 1e9 });
   node.hear('b', alive('b'));
   node.hearSerf('b', eventAt(1));
@@ -62,7 +62,7 @@ it.each([128, 256, 2 ** 16, 2 ** 32])(
   },
 );
 
-it('notes the senders of the latest 16 events that share a Lamport time', () => {
+it('a node notes the senders of the latest 16 events that share a Lamport time', () => {
   const copies = new EventCopies();
   const events = Array.from({ length: 17 }, (_, index) => codec.encodeSerf(eventAt(70_000, index)));
   const senders = events.map((event) => copies.remember(event));

@@ -47,7 +47,7 @@ describe('a user event', () => {
     expect(node.engine.stats().eventQueue).toBe(1);
   });
 
-  it('of the same time counts by name and payload', () => {
+  it('is told apart from others of the same time by its name and payload', () => {
     const node = new Harness();
     for (const [name, payload] of [
       ['a', '1'],
@@ -102,7 +102,7 @@ function summary(node: Harness, id: number) {
   return result?.ok === true && result.value.kind === 'query' ? result.value.summary : undefined;
 }
 
-describe('asking', () => {
+describe('a query of this node', () => {
   // Go: TestSerf_Query_Deduplicate
   it('gathers one ack and one response a member, and ends when nobody is missing', () => {
     const node = new Harness();
@@ -132,7 +132,7 @@ describe('asking', () => {
     );
   });
 
-  it('expects only those that the filters let through', () => {
+  it('expects answers only from the members that match its filters', () => {
     const node = new Harness();
     const meta = codec.encodeTags(new Map([['role', 'web']]));
     node.hear('b', alive('b', 1, { meta }), alive('c'), alive('d', 1, { meta }));
@@ -145,7 +145,7 @@ describe('asking', () => {
     expect(summary(node, id)).toMatchObject({ expected: ['b'], end: 'answered' });
   });
 
-  it('ends at its deadline with what came, and takes nothing after it', () => {
+  it('ends at its deadline, and ignores later answers', () => {
     const node = new Harness({ probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'));
     const id = node.command(ask({ timeoutMs: 700 }));
@@ -157,14 +157,14 @@ describe('asking', () => {
     expect(node.engine.stats().drops.late).toBe(1);
   });
 
-  it('lasts as long as Serf has it by default', () => {
+  it('has Serf’s default timeout', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.command(ask());
     expect(asked(node).timeoutNs).toBe(3_200_000_000);
   });
 
-  it('can be ended by the asker, and takes answers only to its own number', () => {
+  it('can be ended by the asker, and accepts only answers with its id', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const id = node.command(ask());
@@ -174,7 +174,7 @@ describe('asking', () => {
     expect(summary(node, id)).toMatchObject({ responses: [], end: 'ended' });
   });
 
-  it('of a ping ends with the acks', () => {
+  it('that is a ping ends when all acks have arrived', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const id = node.command(ask({ name: '_serf_ping', payload: new Uint8Array(0) }));
@@ -183,7 +183,7 @@ describe('asking', () => {
     expect(summary(node, id)?.end).toBe('answered');
   });
 
-  it("with one of the cluster's own names is refused", () => {
+  it('with a reserved internal name is refused', () => {
     const node = new Harness();
     for (const name of ['_serf_use-key', '_serf_x', '_serf_ping']) {
       const result = node.result(node.command(ask({ name })));
@@ -191,7 +191,7 @@ describe('asking', () => {
     }
   });
 
-  it('too much at once is refused', () => {
+  it('that is too large is refused with ERR_QUERY_SIZE', () => {
     const node = new Harness();
     const id = node.command(ask({ payload: new Uint8Array(1100) }));
     const result = node.result(id);
@@ -231,7 +231,7 @@ describe('a query from another', () => {
   });
 
   // Go: TestQueryFlags
-  it('that is not to be passed on is not', () => {
+  it('that forbids forwarding is not forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('b', heard({ flags: 2 }));
@@ -239,7 +239,7 @@ describe('a query from another', () => {
     expect(node.engine.stats().queryQueue).toBe(0);
   });
 
-  it('of the same time counts by its number; one from before the window is dropped', () => {
+  it('is told apart from others of the same time by its id, and dropped if it is older than the window', () => {
     const node = new Harness();
     node.hearSerf('b', heard({ id: 1 }));
     node.hearSerf('b', heard({ id: 2 }));
@@ -250,7 +250,7 @@ describe('a query from another', () => {
     expect(questions(node)).toHaveLength(3);
   });
 
-  it('can no longer be answered after its deadline, nor with more than may be sent', () => {
+  it('cannot be answered after its deadline, or with too large a payload', () => {
     const node = new Harness();
     node.hearSerf('b', heard());
     const query = questions(node)[0]?.id ?? 0;

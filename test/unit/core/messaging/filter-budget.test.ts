@@ -20,7 +20,7 @@ const delivered = (node: Harness): number =>
 
 const serials = Array.from({ length: 30 }, (_, index) => index);
 
-it('stops matching when the budget of a packet is spent, and starts again with the next', () => {
+it('a node stops matching when the budget of a packet is spent, and starts again with the next', () => {
   const node = new Harness();
   node.hear('b', ...serials.map((id) => query(id, costly(id))));
   expect(delivered(node)).toBe(11);
@@ -30,13 +30,13 @@ it('stops matching when the budget of a packet is spent, and starts again with t
   expect(delivered(node)).toBe(12);
 });
 
-it('applies the budget to the filters of one query', () => {
+it('a node applies the budget to the filters of one query', () => {
   const node = new Harness();
   node.hear('b', query(1, ...serials.map(costly)));
   expect(delivered(node)).toBe(0);
 });
 
-it('counts a filter once if many queries have it', () => {
+it('a node counts a filter once if many queries have it', () => {
   const node = new Harness();
   node.hear('b', ...serials.map((id) => query(id, costly(0))));
   expect(delivered(node)).toBe(serials.length);

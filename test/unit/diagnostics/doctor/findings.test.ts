@@ -132,7 +132,7 @@ describe('the doctor', () => {
     expect(advertiseFinding([test], { ...place, self })).toMatchObject({ verdict });
   });
 
-  it('judges an address without anybody to ask by who answers there', () => {
+  it('judges the address of a lone node by who answers there', () => {
     expect(advertiseFinding([], { ...place, self: fault('closed') }).verdict).toBe('fail');
     expect(advertiseFinding([], { ...place, self: fault('timeout') }).verdict).toBe('warn');
   });
@@ -176,7 +176,7 @@ describe('the doctor', () => {
     );
   });
 
-  it.each(['', 'no JSON', '[]', '{"tcp":1}', '{"udp":"x"}'])('takes no %j for a report', (text) => {
+  it.each(['', 'no JSON', '[]', '{"tcp":1}', '{"udp":"x"}'])('refuses %j as a report', (text) => {
     expect(readReport(Buffer.from(text))).toBeUndefined();
   });
 

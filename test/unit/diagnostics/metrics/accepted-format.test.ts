@@ -12,6 +12,6 @@ it.each([
   ['*/*', 'prometheus'],
   ['text/html,*/*;q=0.8', 'prometheus'],
   [undefined, 'prometheus'],
-])('for Accept: %s it is %s', (accept, format) => {
+])('the header Accept: %s selects the format %s', (accept, format) => {
   expect(acceptedFormat(accept)).toBe(format);
 });

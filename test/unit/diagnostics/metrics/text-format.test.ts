@@ -43,7 +43,7 @@ describe('the text for Prometheus', () => {
     );
   });
 
-  it('writes numbers that JavaScript writes otherwise as Go does', () => {
+  it('writes numbers as Go does where JavaScript differs', () => {
     const samples = [Infinity, -Infinity, Number.NaN].map((value) => ({ labels: [], value }));
     const lines = textOf([{ ...durations, samples }], 'prometheus')
       .split('\n')
@@ -53,7 +53,7 @@ describe('the text for Prometheus', () => {
 });
 
 describe('OpenMetrics', () => {
-  it('has counters whose samples alone end in _total, limits with a fraction, and an end', () => {
+  it('adds _total only to the samples of counters, writes bucket limits as floats, and ends with EOF', () => {
     const text = textOf([requests, durations], 'openmetrics');
     expect(text).toContain('# TYPE requests counter\nrequests_total{');
     expect(text).toContain('le="1.0"');

@@ -38,7 +38,7 @@ afterEach(() => {
 });
 
 describe('a request by undici', () => {
-  it('has a span with the service, who answered, and what', async () => {
+  it('has a span with the service, the instance and the status', async () => {
     await using server = await testServer('a');
     const registry = registryOf([server.instance]);
     const underneath: (string | undefined)[] = [];
@@ -66,7 +66,7 @@ describe('a request by undici', () => {
     await agent.close();
   });
 
-  it('has a failed one if nobody could be reached', async () => {
+  it('has a failed span if no instance could be reached', async () => {
     const registry = registryOf([await deadInstance()]);
     const agent = new Agent().compose(registryInterceptor(registry));
     await expect(fetch(url, { dispatcher: agent })).rejects.toThrow('fetch failed');
@@ -77,7 +77,7 @@ describe('a request by undici', () => {
     await agent.close();
   });
 
-  it('has none once spans are no longer wanted', async () => {
+  it('has no span after tracing is turned off', async () => {
     await using server = await testServer('a');
     const agent = new Agent().compose(registryInterceptor(registryOf([server.instance])));
     stop();
@@ -114,7 +114,7 @@ describe('a request by node:http', () => {
     agent.destroy();
   });
 
-  it('has a failed one if nobody could be reached', async () => {
+  it('has a failed span if no instance could be reached', async () => {
     const agent = new RegistryAgent(registryOf([await deadInstance()]));
     await expect(ask(agent)).rejects.toThrow('could be reached');
     await waitFor(() => kept.named('GET log'));

@@ -23,7 +23,7 @@ const resolve = (...addresses: string[]) => resolveAddresses(addresses, { portDe
 
 describe('addresses to join', () => {
   // Go: TestUtil_PortFunctions
-  it('have the own port when they name none', async () => {
+  it('get this node’s port if they name none', async () => {
     const { targets } = await resolve('10.0.0.9', 'one', '::1', '[::1]');
     expect(targets.map(({ target }) => target)).toEqual([
       { ip: '10.0.0.9', port: portDefault },
@@ -62,7 +62,7 @@ describe('addresses to join', () => {
     ]);
   });
 
-  it('may well exist if their look-up has failed', async () => {
+  it('are not taken as nonexistent if their look-up has failed', async () => {
     const failing = () => Promise.reject(new Error('no DNS server answers'));
     const { unknown } = await resolveAddresses(['one'], { portDefault, ips: failing });
     expect(unknown).toEqual([
@@ -133,7 +133,7 @@ describe('addresses to join', () => {
     );
   });
 
-  it('are not waited for any longer than their caller wants', async () => {
+  it('are no longer awaited when the caller aborts', async () => {
     const abort = new AbortController();
     const never = new Promise<readonly string[]>(() => undefined);
     const waiting = resolveAddresses(['slow'], {

@@ -32,12 +32,12 @@ describe('a node that listens everywhere', () => {
     '10.0.0.5',
     '::ffff:10.0.0.5',
     'fe80::5',
-  ])('is at %s, on its port', (ip) => {
+  ])('recognises %s with its port as its own address', (ip) => {
     expect(isOwn({ ip, port })).toBe(true);
     expect(isOwn({ ip, port: 7_947 })).toBe(false);
   });
 
-  it('is where it says that it is, and nowhere else', () => {
+  it('recognises its advertised address, but no other IP or port', () => {
     expect(isOwn({ ip: '203.0.113.7', port: 17_946 })).toBe(true);
     expect(isOwn({ ip: '::ffff:203.0.113.7', port: 17_946 })).toBe(true);
     expect(isOwn({ ip: '203.0.113.7', port })).toBe(false);
@@ -55,7 +55,7 @@ describe('a node that listens everywhere', () => {
 });
 
 describe('a node that listens at one address', () => {
-  it('is not at the other addresses of its machine', () => {
+  it('does not take the other addresses of its machine as its own', () => {
     const bound = { ip: '127.0.0.2', port };
     const isOwn = ownAddresses({ bound, advertised: bound }, interfaces);
     expect(isOwn({ ip: '127.0.0.2', port })).toBe(true);

@@ -55,7 +55,7 @@ describe('a handler', () => {
     ]);
   });
 
-  it('of a definition gets the request decoded and gives its response so', async () => {
+  it('of a definition gets a decoded request, and its response is encoded', async () => {
     const { node, responses, ask } = await answerer();
     node.answer(load, ({ version }, { payload }) => `${version}${payload.version}`);
     ask(query(1, 'load', '{"version":"2"}'));
@@ -115,7 +115,7 @@ describe('a handler', () => {
     expect(called).toHaveBeenCalledTimes(1);
   });
 
-  it('is the only one of its name, until it is taken back', async () => {
+  it('is the only handler of its name until it is removed', async () => {
     const { node, responses, ask } = await answerer();
     const first = node.answer('load', () => 'first');
     expect(() => node.answer('load', () => 'second')).toThrow(FolkmootError);
@@ -131,7 +131,7 @@ describe('a handler', () => {
     expect(responses()).toMatchObject([{ query: 1, payload: utf8('second') }]);
   });
 
-  it('is called for so many queries at once, and not for more', async () => {
+  it('runs for a limited number of queries at once', async () => {
     const { node, ask } = await answerer();
     let finish = (): void => undefined;
     const blocked = new Promise<void>((resolve) => {

@@ -14,7 +14,7 @@ async function all(items: AsyncIterable<number>): Promise<number[]> {
 }
 
 describe('a bounded queue', () => {
-  it('gives what waits, then what comes, in order, until its end', async () => {
+  it('yields the queued items and then later ones, in order, until it ends', async () => {
     const { queue: items, abandoned } = queue();
     items.push(1);
     const taken = all(items);
@@ -64,7 +64,7 @@ describe('a bounded queue', () => {
     await expect(aborted.next()).rejects.toThrow('enough');
   });
 
-  it('fails one of those that wait, and ends the others', async () => {
+  it('rejects one waiting reader when it fails, and ends the others', async () => {
     const { queue: items } = queue();
     const waiting = [items.next(), items.next()];
     items.fail(new Error('gone'));

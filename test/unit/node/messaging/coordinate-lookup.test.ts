@@ -26,7 +26,7 @@ describe('distances', () => {
     expect(await node.rtt('nobody')).toBeUndefined();
   });
 
-  it('sort the living, the nearest first, or those that are asked about', async () => {
+  it('sort the live members or the given ones, the nearest first', async () => {
     const { node, runtime } = await nodeAmong({ self: 10, far: 50, near: 11, gone: 12 });
     runtime.listener.facts([...failed('gone'), ...joined('unknown')]);
     const names = (await node.nearest()).map(({ name }) => name);
@@ -38,14 +38,14 @@ describe('distances', () => {
     ]);
   });
 
-  it('come of coordinates that can be read', async () => {
+  it('come from coordinates, which coordinate() returns for each known member', async () => {
     const { node } = await nodeAmong({ self: 10, b: 50 });
     expect(await node.coordinate()).toEqual(place(10));
     expect(await node.coordinate('b')).toEqual(place(50));
     expect(await node.coordinate('nobody')).toBeUndefined();
   });
 
-  it('are not there where coordinates are turned off, nor after the end', async () => {
+  it('are unavailable if coordinates are turned off, and after the shutdown', async () => {
     const { node } = await fakeNode({ limits: { coordinates: false } });
     expect(await rejection(node.rtt('b'))).toMatchObject({
       code: 'ERR_OPTION',

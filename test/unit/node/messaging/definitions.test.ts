@@ -33,7 +33,7 @@ describe('a definition without a codec', () => {
 });
 
 describe('a codec', () => {
-  it('has the bytes to itself, both ways', () => {
+  it('encodes and decodes the raw bytes of a payload', () => {
     const blob = defineEvent('blob', {
       encode: (value: readonly number[]) => Uint8Array.from(value),
       decode: (payload) => [...payload],
@@ -50,14 +50,14 @@ describe('a codec', () => {
 });
 
 describe('a schema', () => {
-  it('checks the JSON that comes in and says what it takes', () => {
+  it('validates incoming JSON, and gives the payload its type', () => {
     const event = defineEvent('deploy', aVersion);
     expect(event.decode(utf8('{"version":"1"}'))).toEqual({ version: '1' });
     expect(() => event.decode(utf8('{"version":1}'))).toThrow('version: not a text');
     expectTypeOf(event.encode).parameter(0).toEqualTypeOf<{ readonly version: string }>();
   });
 
-  it('may make something else of what goes in', () => {
+  it('may transform the payload to another type', () => {
     const event = defineEvent('count', numberInText);
     expect(event.decode(event.encode('42'))).toBe(42);
     expectTypeOf(event.encode).parameter(0).toEqualTypeOf<string>();
@@ -81,7 +81,7 @@ describe('a schema', () => {
 });
 
 describe('a definition', () => {
-  it('of a query has a codec each way', () => {
+  it('of a query has one codec for requests and one for responses', () => {
     const load = defineQuery('load', { request: aVersion, response: numberInText });
     expectTypeOf(load.request.encode).parameter(0).toEqualTypeOf<{ readonly version: string }>();
     expectTypeOf(load.response.decode).returns.toEqualTypeOf<number>();
@@ -89,13 +89,13 @@ describe('a definition', () => {
     expect(defineQuery('ping').request.decode(utf8('1'))).toBe(1);
   });
 
-  it('cannot be changed, nor have a name of the cluster itself', () => {
+  it('is immutable, and refuses a reserved internal name', () => {
     expect(Object.isFrozen(defineEvent('a'))).toBe(true);
     expect(() => defineQuery('_serf_ping')).toThrow(FolkmootError);
     expect(() => defineEvent(7 as never)).toThrow(FolkmootError);
   });
 
-  it('does not write what it could not read itself', () => {
+  it('refuses to encode a value that it could not decode', () => {
     const refused = (): unknown =>
       encodeFor('event deploy', defineEvent('deploy', aVersion), { version: 1 } as never);
     expect(refused).toThrow('does not fit its definition: version: not a text');

@@ -23,7 +23,7 @@ async function nodeThatEmits() {
 }
 
 describe('emitting', () => {
-  it('sends bytes as they are, texts as UTF-8, and nothing as nothing', async () => {
+  it('sends bytes unchanged, text as UTF-8, and no payload as an empty one', async () => {
     const { node, runtime } = await nodeThatEmits();
     expect(await node.emit('a', Uint8Array.of(1, 2))).toEqual({ time: 7 });
     await node.emit('b', 'ü', { coalesce: true });
@@ -35,7 +35,7 @@ describe('emitting', () => {
     ]);
   });
 
-  it('by a definition writes the payload as it says', async () => {
+  it('by a definition encodes the payload with its codec', async () => {
     const { node, runtime } = await nodeThatEmits();
     await node.emit(deploy, { version: '1' });
     expect(runtime.commands).toMatchObject([{ name: 'deploy', payload: utf8('{"version":"1"}') }]);
@@ -48,7 +48,7 @@ describe('emitting', () => {
     expect(runtime.commands.map((command) => 'name' in command && command.name)).toEqual(names);
   });
 
-  it('of what the definition does not take, or no payload, is refused and not sent', async () => {
+  it('an invalid payload is refused, and sends nothing', async () => {
     const { node, runtime } = await nodeThatEmits();
     const wrong = { version: 1 } as unknown as { version: string };
     expect(await rejection(node.emit(deploy, wrong))).toMatchObject({ code: 'ERR_OPTION' });
@@ -65,7 +65,7 @@ describe('emitting', () => {
     expect(runtime.commands).toEqual([]);
   });
 
-  it('too much rejects at the call, with both sizes', async () => {
+  it('too large an event rejects at the call, with its size and the limit', async () => {
     const { node, runtime } = await fakeNode();
     runtime.answer = async () => {
       throw new FolkmootError('ERR_EVENT_SIZE', 'too large', { bytes: 600, bytesMax: 512 });
@@ -76,7 +76,7 @@ describe('emitting', () => {
     });
   }); // TestSerf_eventsUser_sizeLimit
 
-  it('after the end rejects, and so does an aborted one', async () => {
+  it('rejects after the shutdown, and with an aborted signal', async () => {
     const { node } = await nodeThatEmits();
     const signal = AbortSignal.abort(new Error('enough'));
     await expect(node.emit('a', 'x', { signal })).rejects.toThrow('enough');

@@ -66,7 +66,7 @@ describe('a key operation', () => {
       { truncated: ['b'], messages: new Map([['b', 'truncated key list']]) },
       'the list of b is cut',
     ],
-  ])('that %s is no success, and says so', async (_, said, message) => {
+  ])('that %s is reported as a failure', async (_, said, message) => {
     const { node } = await keeper(said);
     const error = await rejection(node.keys.list());
     expect(error).toMatchObject({
@@ -129,7 +129,7 @@ describe('a key operation', () => {
 });
 
 describe('the keyring file', () => {
-  it('says which keys there are, the primary first', () => {
+  it('gives the node its keys, the primary first', () => {
     using folder = temporaryFolder();
     const keyringFile = join(folder.path, 'keyring.json');
     const other = Buffer.alloc(16, 1);
@@ -145,7 +145,7 @@ describe('the keyring file', () => {
     { keyringFile: 5 },
     { keyringFile: 'keyring.json', encryptKey: text },
     { keyringFile: 'keyring.json', keys: [] },
-  ])('is refused if it cannot be read or is not alone: %o', (options) => {
+  ])('is refused if it cannot be read, or if other keys are given too: %o', (options) => {
     expect(() => resolveOptions({ bind: '127.0.0.1:0', ...(options as object) })).toThrow(
       expect.objectContaining({
         code: 'ERR_OPTION',

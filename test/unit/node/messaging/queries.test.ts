@@ -145,7 +145,7 @@ describe('a query', () => {
     expect(endings).toHaveLength(1);
   });
 
-  it('that is aborted gives nothing more but the reason, and ends in the engine', async () => {
+  it('that is aborted rejects with the reason, and ends in the engine', async () => {
     const { node, underWay, say, endings } = await asker();
     const controller = new AbortController();
     const query = node.query('load', '', { signal: controller.signal });

@@ -5,7 +5,7 @@ import { parseQueryOptions } from '../../../../src/node/messaging/query-options.
 
 describe('the options of a query', () => {
   // Go: TestDefaultQuery
-  it('are, when none is given: everybody, no acks, no relays, and the time of Serf’s formula', async () => {
+  it('default to all members, no acks, no relays, and Serf’s timeout', async () => {
     expect(await parseQueryOptions({})).toEqual({
       filters: [],
       requestAck: false,

@@ -18,7 +18,7 @@ describe('keys', () => {
   // refused.
   // Differs from TestCreate_secretKey: An empty key is refused: a secret that came out empty must
   // not turn encryption off.
-  it('of 16 bytes are taken, of 3, 38 and none refused', () => {
+  it('of 16 bytes are accepted, and those of 0, 3 or 38 bytes are refused', () => {
     expect(keysOf({ encryptKey: new Uint8Array(16) })).toHaveLength(1);
     for (const size of [0, 3, 38]) {
       expect(() => keysOf({ encryptKey: new Uint8Array(size) })).toThrow(/16, 24 or 32 bytes/);
@@ -26,7 +26,7 @@ describe('keys', () => {
   });
 
   // Go: TestSerfStats, TestCreate_secretKeyEmpty, TestCreate_keyringOnly
-  it('make a node say that it encrypts, and their absence that it does not', async () => {
+  it('decide whether a node reports that it is encrypted', async () => {
     const encrypts = async (options: NodeOptions): Promise<boolean> => {
       const { node } = await fakeNode(options);
       return (await node.stats()).encrypted;
@@ -37,7 +37,7 @@ describe('keys', () => {
   });
 
   // Go: TestCreate_keyringAndSecretKey
-  it('have the one that encrypts first, beside a ring that has another', () => {
+  it('have encryptKey as the primary if further keys are given', () => {
     const secret = new Uint8Array(16).fill(1);
     const [primary] = keysOf({ encryptKey: secret, keys: [new Uint8Array(16)] });
     expect(primary).toEqual(secret);
@@ -58,7 +58,7 @@ describe('an address text', () => {
     ['localhost:1234', 'localhost', 1234],
     ['hashicorp.com', 'hashicorp.com', undefined],
     ['hashicorp.com:1234', 'hashicorp.com', 1234],
-  ])('%s has this host and port', (text, host, expected) => {
+  ])('%s is split into its host and port', (text, host, expected) => {
     expect(parseHostPort(text)).toEqual({ host, port: expected });
   });
 
@@ -88,7 +88,7 @@ describe('an address text', () => {
 
   // Go: TestMemberList_ResolveAddr
   it.each([':80', 'foo.bar/:80', 'localhost:80000', 'foo.bar/localhost:80000', '/127.0.0.1:80'])(
-    '%s leads nowhere',
+    '%s resolves to no address',
     async (text) => {
       const error = await rejection(resolveAddresses([text], { portDefault: port }));
       expect(error.code).toBe('ERR_OPTION');
@@ -140,7 +140,7 @@ describe('a name', () => {
   // Go: TestSerf_ValidateNodeName
   // Differs from TestSerf_ValidateNodeName: The length is always checked, the letters never, as by
   // default in Serf; an alive or merge delegate can refuse a name.
-  it('of more than 128 bytes is refused; of other letters it is not, as Serf by default', () => {
+  it('is refused above 128 bytes, but may have any characters, as in Serf by default', () => {
     const named = (name: string) => resolveOptions({ bind: '127.0.0.1:0', name }).runtime.engine;
     expect(() => named('a'.repeat(129))).toThrow(/name/);
     expect(named('a'.repeat(128)).name).toHaveLength(128);

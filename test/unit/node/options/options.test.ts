@@ -115,7 +115,7 @@ describe('a profile', () => {
     );
   });
 
-  it('may be changed in part, and is lan where it says nothing', () => {
+  it('can be overridden in part, and takes the other values from lan', () => {
     const { engine } = resolveOptions({ ...loopback, profile: { gossipNodes: 5 } }).runtime;
     expect(engine).toMatchObject({ ...profiles.lan, gossipNodes: 5 });
     const { engine: local } = resolveOptions({
@@ -135,7 +135,7 @@ describe('a profile', () => {
 });
 
 describe('limits', () => {
-  it('are each the one that was given', () => {
+  it('reach the engine with the given values', () => {
     const limits = {
       awarenessMax: 9,
       gossipAtOnce: false,
@@ -204,7 +204,7 @@ describe('tags', () => {
   // Go: TestDelegate_NodeMeta_New
   // Differs from TestDelegate_NodeMeta_New: Tags that are too large are refused with
   // `ERR_TAGS_SIZE` instead of a panic.
-  it('are refused over 512 bytes, with how many there are', () => {
+  it('are refused above 512 bytes, and the error gives their size', () => {
     const error = refusal({ ...loopback, tags: { a: 'x'.repeat(600) } });
     expect(error.code).toBe('ERR_TAGS_SIZE');
     expect(error.details['bytesMax']).toBe(512);
@@ -212,7 +212,7 @@ describe('tags', () => {
   });
 });
 
-describe('an option that cannot be', () => {
+describe('an invalid option', () => {
   const wrong: readonly (readonly [string, NodeOptions])[] = [
     ['name', { name: '' }],
     ['name', { name: 'ö'.repeat(65) }],
@@ -247,7 +247,7 @@ describe('an option that cannot be', () => {
     expect(compressedFrom(false)).toBe(Infinity);
   });
 
-  it('is found in JavaScript too', () => {
+  it('of the wrong type is refused at run time, by its name', () => {
     const wrongTypes = {
       profile: 'fast',
       compression: 'yes',
@@ -263,7 +263,7 @@ describe('an option that cannot be', () => {
     }
   });
 
-  it('is not taken for a default when its name is mistyped', () => {
+  it('with a mistyped name is not silently ignored', () => {
     const error = refusal({ ...loopback, encryptkey: key } as NodeOptions);
     expect(error.message).toBe("There is no option encryptkey. Did you mean 'encryptKey'?");
     const nested = refusal({ ...loopback, profile: { probeInterval: 1 } } as NodeOptions);

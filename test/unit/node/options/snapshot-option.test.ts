@@ -27,7 +27,7 @@ describe('the option snapshot', () => {
     expect(settings(snapshot)).toEqual(snapshot);
   });
 
-  it('means the same file wherever the process goes', () => {
+  it('resolves a relative path at once', () => {
     expect(settings('node.snapshot')?.path).toBe(resolve('node.snapshot'));
   });
 

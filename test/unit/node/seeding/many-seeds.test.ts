@@ -9,7 +9,7 @@ import { SeedRecord, seedsShownMax } from '../../../../src/node/seeding/seed-rec
 
 const ips = Array.from({ length: 3_000 }, (_, at) => `127.1.${at >> 8}.${at & 255}`);
 
-it('is read in slices, between which the event loop runs', async () => {
+it('a long list of seeds is read in slices, between which the event loop runs', async () => {
   const none = (): Promise<never[]> => Promise.resolve([]);
   const finder = sourceFinder(
     { name: 'exec', isDynamic: true, lookUp: () => Promise.resolve(ips) },
@@ -31,7 +31,7 @@ it('is read in slices, between which the event loop runs', async () => {
   expect(found.toSorted()).toEqual(ips.toSorted());
 });
 
-it('has only its first failures of each kind logged, and all of them remembered', () => {
+it('a long list of seeds has only its first failures of each kind logged, and all of them remembered', () => {
   const log = { ...silentLogger, info: vi.fn<() => void>(), warn: vi.fn<() => void>() };
   const record = new SeedRecord('exec', log);
   const fail = (ip: string, reason: 'refused' | 'name-taken'): void => {

@@ -21,7 +21,7 @@ describe('a request', () => {
     [{ readToken: 'r' }, [401, 401, undefined, undefined]],
     [{ writeToken: 'w' }, [undefined, 401, undefined, 403]],
     [{ readToken: 'r', writeToken: 'w' }, [401, 401, undefined, 403]],
-  ])('under %j needs the token for what it does', (options: AccessOptions, expected) => {
+  ])('under %j needs the token for its kind of access', (options: AccessOptions, expected) => {
     const found = [
       statusOf(options, 'GET'),
       statusOf(options, 'PUT'),

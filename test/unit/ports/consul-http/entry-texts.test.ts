@@ -34,7 +34,7 @@ async function crowded() {
 const lengthOf = (entries: readonly EntryText[]): number =>
   JSON.parse(joined(entries).bytes.toString()).length;
 
-it('makes a long list in slices, and answers with the instances of one moment', async () => {
+it('the serialiser of entries makes a long list in slices, and answers with the instances of one moment', async () => {
   const { node, made, instances, texts } = await crowded();
   const list = texts.of(instances);
   expect(new Set(made).size).toBe(100);
@@ -43,7 +43,7 @@ it('makes a long list in slices, and answers with the instances of one moment', 
   expect(lengthOf(await list)).toBe(298);
 });
 
-it('makes each text once for requests that come meanwhile', async () => {
+it('the serialiser of entries makes each text once for requests that come meanwhile', async () => {
   const { made, instances, texts } = await crowded();
   await texts.of(() => instances().slice(0, 1));
   const callsPerText = made.length;
@@ -53,7 +53,7 @@ it('makes each text once for requests that come meanwhile', async () => {
 });
 
 it.each(['health', 'catalog'] as const)(
-  'serialises only the changed entry of the list %s',
+  'the serialiser of entries serialises only the changed entry of the list %s',
   async (list) => {
     const { node, made, instances, context } = await crowded();
     const texts = listTexts(context)[list];
@@ -65,7 +65,7 @@ it.each(['health', 'catalog'] as const)(
   },
 );
 
-it('shows a failed member as critical once its services are no longer listed', async () => {
+it('the serialiser of entries shows a failed member as critical once its services are no longer listed', async () => {
   const { context } = await crowded();
   let isStale = true;
   const { checks } = listTexts({
@@ -79,7 +79,7 @@ it('shows a failed member as critical once its services are no longer listed', a
   expect(await checks.of(() => failed)).toMatchObject([{ status: 'critical' }]);
 });
 
-it('rejects the request that fails, and answers the next', async () => {
+it('the serialiser of entries rejects the request that fails, and answers the next', async () => {
   const { instances, texts } = await crowded();
   const before = texts.of(instances);
   const failing = texts.of(() => {

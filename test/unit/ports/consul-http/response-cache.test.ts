@@ -6,7 +6,7 @@ import { Indexes } from '../../../../src/ports/consul-http/indexes.ts';
 import type { OwnServices } from '../../../../src/ports/consul-http/own-services.ts';
 import { ResponseCache, sharedUrl } from '../../../../src/ports/consul-http/response-cache.ts';
 
-it('reuses a response that is sorted by distance until the coordinates change', async () => {
+it('the response cache reuses a response that is sorted by distance until the coordinates change', async () => {
   const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
   let view = new Map();
   const asked = { url: '/v1/list?near=a', key: 'nodes', coordinates: () => view };
@@ -38,7 +38,7 @@ it.each([
   expect(sharedUrl(url)).toBe(shared);
 });
 
-it('lets the event loop run between different answers that take long to make', async () => {
+it('the response cache lets the event loop run between different answers that take long to make', async () => {
   const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
   const order: string[] = [];
   const make = async (): Promise<Answer> => {

@@ -19,7 +19,7 @@ it.each([
   ['two questions', encode({ id: 7, questions: [question, question] })],
   ['more records than it contains', Buffer.from(plain).fill(0xff, 6, 12)],
   ['too many bytes', Buffer.concat([plain, Buffer.alloc(queryBytesMax)])],
-])('finds no question in a query with %s', (_, bytes) => {
+])('the DNS parser finds no question in a query with %s', (_, bytes) => {
   expect(readQuery(bytes)).toMatchObject({ id: 7, question: undefined });
 });
 
@@ -27,6 +27,6 @@ it.each([
   ['016100', 'a'],
   ['00', ''],
   ['02c3a4014200', 'ä.B'],
-])('reads the name %s as "%s"', (hex, name) => {
+])('the DNS parser reads the name %s as "%s"', (hex, name) => {
   expect(readQuery(asking(hex))?.question).toEqual({ name, type: 1, class: 1 });
 });

@@ -144,11 +144,11 @@ describe('a name', () => {
     ['1.0.0.10.in-addr.arpa', 'PTR', ['Web-1.node.folkmoot']],
     [`6.${'0.'.repeat(27)}0.0.d.f.ip6.arpa`, 'PTR', ['six.node.folkmoot']],
     ['9.0.0.127.in-addr.arpa', 'PTR', ['web.service.folkmoot']],
-  ] as const)('%s %s', (name, type, expected) => {
+  ] as const)('%s gets the expected %s records', (name, type, expected) => {
     expect(answersTo(name, type)).toEqual(expected);
   });
 
-  it('ends in the inner one of two domains where it ends in both', () => {
+  it('that matches two nested domains belongs to the inner one', () => {
     const domains = ['example.com', 'fleet.example.com'];
     const nested = new Zone({ domains, datacenter: 'dc1', ttl: 3 });
     const found = ['web.service.example.com', 'web.service.fleet.example.com'].map((name) =>
@@ -160,7 +160,7 @@ describe('a name', () => {
     ]);
   });
 
-  it('of a service has places, with a name for each address that can be looked up', () => {
+  it('of a service has SRV records whose targets can be looked up', () => {
     const { answers } = ask('web.service.consul', 'SRV');
     const additionals = additionalsTo('web.service.consul');
     expect(answers.map(shown)).toEqual([
@@ -232,7 +232,7 @@ describe('a name', () => {
     // Somebody else's.
     ['example.com', 'A', 'REFUSED'],
     ['notconsul', 'A', 'REFUSED'],
-  ] as const)('%s %s is not there: %s', (name, type, rcode) => {
+  ] as const)('%s has no %s record: %s', (name, type, rcode) => {
     const answer = ask(name, type);
     expect(answer).toMatchObject({ rcode, answers: [] });
     // By which resolvers know for how long they may remember that.
@@ -244,7 +244,7 @@ describe('a name', () => {
 });
 
 describe('a response', () => {
-  it('is read by others, repeats the question as it was asked, and points to names it has written', () => {
+  it('is decoded by another library, repeats the question in its letter case, and compresses names', () => {
     const { bytes, read } = respond(query('wEb.service.CONSUL', 'SRV', { udpBytesMax: 4_096 }));
     expect(read).toMatchObject({
       id: 7,
@@ -263,14 +263,14 @@ describe('a response', () => {
     expect(bytes.length).toBeLessThan(250);
   });
 
-  it('repeats whether its client can take records of DNSSEC', () => {
+  it('repeats the DNSSEC flag of the query', () => {
     for (const isDnssecOk of [false, true]) {
       const asked = query('ns.consul', 'A', { udpBytesMax: 1_232, isDnssecOk });
       expect(respond(asked).read.additionals).toMatchObject([{ type: 'OPT', flag_do: isDnssecOk }]);
     }
   });
 
-  it('has what fits, and says that there is more', () => {
+  it('has the records that fit, and sets the truncation flag', () => {
     const whole = respond(query('web.service.consul', 'SRV'));
     for (let bytesMax = 60; bytesMax < whole.bytes.length; bytesMax += 1) {
       const { bytes, read } = respond(query('web.service.consul', 'SRV'), bytesMax);
@@ -310,7 +310,7 @@ describe('answers that are sent again and again', () => {
     });
   };
 
-  it('give each instance its share of the first places, also of what does not fit', () => {
+  it('put each instance first equally often, even if not all instances fit', () => {
     const counts = new Map<number, number>();
     for (const [first = 0] of firstPorts(512, many(20), 4_000)) {
       counts.set(first, (counts.get(first) ?? 0) + 1);

@@ -57,7 +57,7 @@ const writers: Readonly<Record<string, (writer: MsgpackWriter, name: string) => 
 
 describe('the msgpack of the RPC port', () => {
   it.each(inOldDialect.filter(({ goType }) => writers[goType] !== undefined))(
-    'has $goType $name as Go has it',
+    'encodes $goType $name as Go does',
     ({ goType, name, rpcHex }) => {
       const writer = new MsgpackWriter('rpc');
       writers[goType]?.(writer, name);
@@ -65,7 +65,7 @@ describe('the msgpack of the RPC port', () => {
     },
   );
 
-  it('has been seen in all types that occur there', () => {
+  it('is tested for every recorded type that the port uses', () => {
     expect(records).toHaveLength(94);
     const others = inOldDialect.filter(({ goType }) => writers[goType] === undefined);
     // A struct that leaves out what is empty: none of the port's does.

@@ -30,7 +30,7 @@ describe('invalid base64', () => {
   );
 });
 
-describe('what a node refuses', () => {
+describe('a refusal by the node', () => {
   const refuse = (code: FolkmootError['code']) => async (): Promise<never> => {
     throw new FolkmootError(code, 'shorten it', { bytes: 9, bytesMax: 8 });
   };
@@ -43,7 +43,7 @@ describe('what a node refuses', () => {
       'failed to respond to key query: response exceeds limit of 8 bytes: shorten it',
     ],
     ['ERR_STATE', 'shorten it'],
-  ] as const)('is told with the code %s as %j', async (code, message) => {
+  ] as const)('with the code %s is reported as %j', async (code, message) => {
     const told = inSerfsWords(refuse(code), sizeWords);
     await expect(told).rejects.toMatchObject({ code, message, details: { bytesMax: 8 } });
   });

@@ -34,7 +34,7 @@ it.each([
   expect(() => resolveServeOptions(options as unknown as ServeRpcOptions)).toThrow(text);
 });
 
-it('ignores other unknown options at both ends, as the first release did', () => {
+it('the RPC client and server ignore other unknown options, as the first release did', () => {
   const shared = { authKey: 'secret', encryptKey: 'other', environment: 'staging' };
   expect(resolveServeOptions(shared).authKey).toBe('secret');
   expect(parseRpcOptions(shared).authKey).toBe('secret');

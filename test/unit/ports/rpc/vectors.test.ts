@@ -39,7 +39,7 @@ describe('a recorded RPC conversation', () => {
     expect(same).toBe(2385);
   });
 
-  it('has been seen in all its 198 records and 87 faults', () => {
+  it('is tested for all 198 records and 87 faults', () => {
     expect(transcripts).toHaveLength(198);
     expect(mishaps).toHaveLength(87);
   });

@@ -16,7 +16,7 @@ class SlowResponse extends PassThrough {
   }
 }
 
-it('buffers a limited amount for a page that does not read, and then sends it the full state', async () => {
+it('the live feed buffers a limited amount for a page that does not read, and then sends it the full state', async () => {
   const response = new SlowResponse({ highWaterMark: 16 * 1024 });
   let count = 0;
   const all = () => `all ${(count += 1)}\n`;

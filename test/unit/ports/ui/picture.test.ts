@@ -8,7 +8,7 @@ import { instanceAt } from '../../../support/fake-registry.ts';
 const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });
 
-it('sends only the changed and the removed instances of a service', () => {
+it('the live feed sends only the changed and the removed instances of a service', () => {
   let instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
   const sources = {
     node: { name: 'n0', members: new Map(), journal: new Journal() },
@@ -33,7 +33,7 @@ it('sends only the changed and the removed instances of a service', () => {
   expect(picture.changes()).toMatchObject({ instances: [], goneInstances: [] });
 });
 
-it('names a node that is no member any more', () => {
+it('the live feed names a node that is no member any more', () => {
   const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
   const node = { name: 'n0', members: new Map(), journal: new Journal() };
   const sources = { node, registry, datacenter: 'dc1', now: () => 7 };

@@ -47,7 +47,7 @@ function shares(first: () => ServiceInstance<unknown> | undefined, draws = 6_000
   return Object.fromEntries(Object.entries(counts).map(([node, count]) => [node, count / draws]));
 }
 
-describe('pick gives what resolve gives first', () => {
+describe('pick agrees with the first result of resolve, and returns', () => {
   const instances = [
     instance('a', { weight: 1, zone: 'us-1' }),
     instance('b', { weight: 2, zone: 'eu-1' }),
@@ -61,7 +61,7 @@ describe('pick gives what resolve gives first', () => {
     [{ strategy: 'weighted' }, { a: 1 / 3, b: 2 / 3 }],
     [{ strategy: 'round-robin' }, { a: 1 / 3, b: 1 / 3, c: 1 / 3 }],
     [{ strategy: 'zone-first' }, { b: 1 }],
-  ])('in the same shares: %j', (options, expected) => {
+  ])('the instances in the same shares: %j', (options, expected) => {
     const given = { minHealthy: 0, ...options };
     for (const first of [pick, firstOfResolve]) {
       const tools = toolsWith();
@@ -73,7 +73,7 @@ describe('pick gives what resolve gives first', () => {
     }
   });
 
-  it('the same one for a key', () => {
+  it('the same instance for a key', () => {
     for (const key of ['x', 'y', 'z', 'user-7']) {
       const given = { minHealthy: 0, key };
       const all = resolve('log', instances, given, toolsWith());
@@ -81,21 +81,21 @@ describe('pick gives what resolve gives first', () => {
     }
   });
 
-  it('one that is not healthy only if minHealthy asks for it', () => {
+  it('an unhealthy instance only if minHealthy asks for it', () => {
     const ill = [instance('e', { status: 'critical' }), instance('f', { mode: 'draining' })];
     expect(pick('log', ill, { minHealthy: 0 }, toolsWith())).toBeUndefined();
     expect(pick('log', ill, { minHealthy: 1 }, toolsWith())).toMatchObject({ node: 'e' });
     expect(resolve('log', ill, { minHealthy: 2 }, toolsWith())).toHaveLength(1);
   });
 
-  it('one in any case, although sums of fractions are rounded', () => {
+  it('an instance even if the sum of fractional weights is rounded', () => {
     const fractions = [0.1, 0.2, 0.3].map((weight) => instance(`w-${weight}`, { weight }));
     const tools = { ...toolsWith(), random: () => 1 - 2 ** -53 };
     const given = { minHealthy: 0, strategy: 'weighted' } as const;
     expect(pick('log', fractions, given, tools)).toMatchObject({ node: 'w-0.3' });
   });
 
-  it('any of those without a weight, if none has one', () => {
+  it('any instance if all weights are zero', () => {
     const weightless = ['a', 'b'].map((node) => instance(node, { weight: 0 }));
     const tools = toolsWith();
     const given = { minHealthy: 0, strategy: 'weighted' } as const;

@@ -166,7 +166,7 @@ describe('resolve', () => {
     expect(meta['toString']).toBeUndefined();
   });
 
-  it('gives values that nobody can change', async () => {
+  it('returns immutable values', async () => {
     const { registry } = await three();
     const instance = registry.pick('log');
     expect(Object.isFrozen(instance)).toBe(true);
@@ -200,7 +200,7 @@ describe('resolve', () => {
 });
 
 describe('the order', () => {
-  it('begins one further on with each call of round-robin, per service and selection', async () => {
+  it('advances by one with each round-robin call, for each service and selection', async () => {
     const { registry } = await three();
     const strategy = 'round-robin';
     const picks = [1, 2, 3, 4].map(() => registry.pick('log', { strategy })?.node);

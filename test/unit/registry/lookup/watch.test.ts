@@ -69,7 +69,7 @@ describe('watch', () => {
   it.each([
     ['as a new process', 2],
     ['without a registry', 0],
-  ])('shows nothing of the epoch before when a member is back %s', async (_, epoch) => {
+  ])('shows no instance of the previous epoch when a member is back %s', async (_, epoch) => {
     const { node, registry } = await opened();
     const { lines } = told(registry);
     node.setMember('a', 'failed');

@@ -8,7 +8,7 @@ import { certificates } from '../../../support/certificates.ts';
 const { ca, server, client } = certificates;
 
 describe('certificates of a check', () => {
-  it('are PEM, one certificate or several, with the key of the own one', () => {
+  it('are accepted as PEM, with several authorities and a client key', () => {
     const tls = {
       ca: `${ca}${server.cert}`,
       ...client,

@@ -36,13 +36,13 @@ describe('a check function', () => {
     [() => 'the disk is full', { status: 'critical', output: 'the disk is full' }],
     [() => null as never, { status: 'critical', output: expect.stringContaining('null') }],
   ] satisfies readonly (readonly [CheckFunction, object])[])(
-    'says by its result how it is: %#',
+    'gives the check the status and output that it returns: %#',
     async (probe, verdict) => {
       expect(await runs(probe).run(asked)).toMatchObject({ run: 7, ...verdict });
     },
   );
 
-  it('that is not there is critical', async () => {
+  it('that is missing makes its check critical', async () => {
     expect(await runs(undefined).run(asked)).toMatchObject({ status: 'critical' });
   });
 
@@ -92,7 +92,7 @@ describe('a check function', () => {
     }
   });
 
-  it('may be that of several checks, whose runs do not mind each other', async () => {
+  it('can serve several checks, whose runs are independent', async () => {
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const checks = runs(() => ended);

@@ -58,7 +58,7 @@ describe('register', () => {
     expect(registry.resolve('log')).toHaveLength(2);
   });
 
-  it('gives the id back when the registrar refuses', async () => {
+  it('frees the id if the registrar refuses', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     node.before = () => {
@@ -168,7 +168,7 @@ describe('a registration', () => {
     expect(registration.instance).toMatchObject({ port: 2, tags: [], mode: 'serving' });
   });
 
-  it('drains: is out of resolve at once, and waits for the news to have spread and for the grace', async () => {
+  it('that drains leaves resolve at once, and waits for the change to spread and for the grace period', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const registration = await registry.register({ service: 'log', port: 1 });
@@ -335,7 +335,7 @@ describe('the registry of a node', () => {
     await (await node.open()).close();
   });
 
-  it('deregisters everything when it is closed, has that spread, and takes nothing new', async () => {
+  it('deregisters all services when it is closed, waits for that to spread, and refuses new ones', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     await registry.register({ service: 'a', port: 1, checks: [{ eventLoop: true }] });
@@ -370,7 +370,7 @@ describe('the registry of a node', () => {
   });
 
   it.each<unknown>([undefined, 'log', { node: 'a' }, { node: 7, id: 'log' }])(
-    'asks nobody for the outputs of what is no instance: %j',
+    'sends no request for the outputs of an invalid instance: %j',
     async (instance) => {
       const node = new FakeNode();
       const registry = await node.open();

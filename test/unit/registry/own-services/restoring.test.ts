@@ -46,7 +46,7 @@ describe('when the thread is lost', () => {
     expect(registration.instance?.mode).toBe('maintenance');
   });
 
-  it('deregisters what the catalogue resumed but nobody wants any more', async () => {
+  it('deregisters resumed services that no longer have a registration', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     await registry.register({ service: 'log', port: 1 });

@@ -9,7 +9,7 @@ import { play } from './scene.ts';
 import type { Step } from './scene.ts';
 import { instancesOf, Server, Time } from './world.ts';
 
-it('publishes exactly the partitions on its disk, and that the cluster is not new', async () => {
+it('an owner publishes exactly the partitions on its disk, and that the cluster is not new', async () => {
   const own = { stored: [200, 3, 41], startEmpty: 'if-new' } as const;
   const { claim } = (await play([{ count: 201, own, ms: 20 }])).server;
   assert.deepEqual([[...(claim?.stored ?? [])], claim?.age], [[3, 41, 200], 'old']);
@@ -18,13 +18,13 @@ it('publishes exactly the partitions on its disk, and that the cluster is not ne
 it.each([
   [new Error('ENOSPC: no room'), 'copy-ENOSPC'],
   [new Error('the password is SECRET'), 'copy-'],
-])('publishes only the code of the error %s', async (error, failure) => {
+])('an owner publishes only the code of the error %s', async (error, failure) => {
   const act: Step['act'] = ({ partitions }) => partitions.reportBadCopy(1, error);
   const { server } = await play([{ count: 2 }, { act, acquire: 'hangs' }]);
   assert.deepEqual([server.claim?.held, server.claim?.failure], [[0], failure]);
 });
 
-it('runs a limited number of calls, and aborts them when it is closed', async () => {
+it('an owner runs a limited number of calls, and aborts them when it is closed', async () => {
   const signals: AbortSignal[] = [];
   const own: Step['own'] = { acquire: (_, { signal }) => new Promise(() => signals.push(signal)) };
   (await play([{ count: 6, own }])).server.partitions.close();
@@ -34,7 +34,7 @@ it('runs a limited number of calls, and aborts them when it is closed', async ()
   );
 });
 
-it('aborts a release when an owner is suspected', async () => {
+it('an owner aborts a release when an owner is suspected', async () => {
   const signals: AbortSignal[] = [];
   const own: Step['own'] = { release: (_, { signal }) => new Promise(() => signals.push(signal)) };
   await play([
@@ -45,7 +45,7 @@ it('aborts a release when an owner is suspected', async () => {
 });
 
 it.each([true, false])(
-  'confirms a planned restart only when it is published: %s',
+  'an owner confirms a planned restart only when it is published: %s',
   async (isPublished) => {
     let isConfirmed = false;
     const act = async (server: Server) => {
@@ -58,12 +58,12 @@ it.each([true, false])(
   },
 );
 
-it('gives up only the partitions that it is told to', async () => {
+it('an owner gives up only the partitions that it is told to', async () => {
   const { server } = await play([{ count: 3, own: { stored: [], startEmpty: 'never' } }]);
   assert.deepEqual(server.partitions.giveUp([1]), [1]);
 });
 
-it('lists the usable holders, the leaving ones last, and announces only changes', () => {
+it('an owner lists the usable holders, the leaving ones last, and announces only changes', () => {
   const server = new Server(new Time(), 'me', { count: 1 });
   const seen: string[] = [];
   server.partitions.holders$.subscribe(({ holders }) =>
@@ -97,7 +97,7 @@ it.each<[see: string, options: object, refusal: string | undefined]>([
   );
 });
 
-it('refuses a second own for the instance', async () => {
+it('a second call of own for the same instance is refused', async () => {
   const { partitions } = (await play([{}])).server;
   await assert.rejects(partitions.own({ acquire() {}, release() {} }), { code: 'ERR_STATE' });
 });

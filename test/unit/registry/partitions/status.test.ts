@@ -24,7 +24,7 @@ const unreliable = [
   'count8',
 ];
 
-describe('whether a can stop', () => {
+describe('the status says whether server a can stop', () => {
   type Row = [copies: number, instances: string, reason: string, alsoStopping?: string];
   it.each<Row>([
     [2, 'a held, b held', ''],
@@ -64,7 +64,7 @@ describe('whether a can stop', () => {
     assert.deepEqual([a?.node, a?.canStop, a?.reason], ['a', reason === '', reason]);
   });
 
-  it('not while the registry is frozen', () => {
+  it('and says no while the registry is frozen', () => {
     const server = new Server(new Time(), 'reader', { count: 1, copies: 2 });
     server.see(instancesOf('a held, b held', 2));
     const reasons = [true, false].map((isFrozen) => {
@@ -75,7 +75,7 @@ describe('whether a can stop', () => {
   });
 });
 
-it('gives the state of each server, and counts surplus partitions as held', () => {
+it('the status gives the state of each server, and counts surplus partitions as held', () => {
   const text = 'd held failed, a held, b surplus draining, c stored restarting';
   const { servers = [] } = statusOfInstances(instancesOf(text, 2), false) ?? {};
   assert.equal(
@@ -84,7 +84,7 @@ it('gives the state of each server, and counts surplus partitions as held', () =
   );
 });
 
-it('believes an instance, and not the outdated copy that a mirror has made of it', () => {
+it('the status believes an instance, and not the outdated copy that a mirror has made of it', () => {
   const [a, b, before] = instancesOf('a held, b wanted, b held restarted', 2);
   const copy = {
     ...before!,
@@ -95,7 +95,7 @@ it('believes an instance, and not the outdated copy that a mirror has made of it
   assert.equal(statusOfInstances([a!, b!, copy], false)?.servers[0]?.canStop, false);
 });
 
-it('does not count a claim that another instance has copied', () => {
+it('the status does not count a claim that another instance has copied', () => {
   const [a, b] = instancesOf('a held, b', 2);
   assert.equal(
     statusOfInstances([a!, { ...b!, meta: a!.meta }], false)?.servers[0]?.canStop,
@@ -139,7 +139,7 @@ it.each([
   'a count8, b held',
   'a held count8 failed, b held',
   'a held forged, b held',
-])('the stray claim of a does not outvote the service: %s', (text) => {
+])('the stray claim of server a does not outvote the service: %s', (text) => {
   const status = statusOfInstances(instancesOf(text, 1), false);
   assert.deepEqual([status?.count, status?.ignored.map(({ node }) => node)], [1, ['a']]);
 });

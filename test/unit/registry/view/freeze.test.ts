@@ -33,7 +33,7 @@ function fail(node: FakeNode, ...failed: readonly string[]): void {
 }
 
 describe('a mass failure', () => {
-  it('freezes: those that failed are resolved again, marked and last, until failures stop', async () => {
+  it('freezes the registry, which resolves the failed instances as stale and last until the failures stop', async () => {
     const { node, registry, freezes, sets } = await ten();
     fail(node, 'a', 'b', 'c');
     expect(registry.freeze).toEqual({ isFrozen: false });

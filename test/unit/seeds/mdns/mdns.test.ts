@@ -55,7 +55,7 @@ describe('an answer', () => {
     expect(addresses.map(formatAddress)).toEqual(['10.0.0.1:7946']);
   });
 
-  it('about something else is of no interest', () => {
+  it('about another service is ignored', () => {
     const answers: Answer[] = [
       { type: 'PTR', name: '_http._tcp.local', data: 'web._http._tcp.local' },
       { type: 'SRV', name: 'web._http._tcp.local', data: { port: 80, target: 'box' } },
@@ -73,7 +73,7 @@ describe('an answer', () => {
     expect(finder().read({ answers: zero }).addresses).toEqual([]);
   });
 
-  it('fills no more than its bound', () => {
+  it('is stored only up to a limit', () => {
     const names = Array.from({ length: 20 }, (_, index) => `n${index}`);
     const answers = names.flatMap((name) => [ptr(name), srv(name, name), host(name, '10.0.0.1')]);
     expect(finder(10).read({ answers }).addresses).toHaveLength(10);
@@ -117,7 +117,7 @@ describe('a question', () => {
 });
 
 describe('a message', () => {
-  it('may refer to names that stood before', () => {
+  it('may compress names with pointers to earlier ones', () => {
     const name = Buffer.from(questionOf('box.local', 'A')).subarray(12, -4);
     const header = Buffer.from('000084000000000200000000', 'hex');
     const record = Buffer.from('000100010000007800040a000001', 'hex');
@@ -136,7 +136,7 @@ describe('a message', () => {
   });
 
   // Without a limit on its counts, it keeps dns-packet busy for 0.3 s.
-  it('found by fuzzing takes no time', () => {
+  it('that fuzzing once found to be slow is handled at once', () => {
     const bytes = Buffer.from(busyMessage, 'base64');
     const startedAt = cpuTimeMs();
     readMessage(bytes);

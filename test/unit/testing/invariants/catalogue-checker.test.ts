@@ -108,7 +108,7 @@ function scene() {
 }
 
 describe('a replica', () => {
-  it('may be at any state that the owner had, later ones next', () => {
+  it('may show any state that the owner had, in rising order', () => {
     const { offers, shows } = scene();
     offers(100, 1, entry('a', 1));
     offers(100, 3, entry('a', 1), entry('b', 2), entry('c', 3));
@@ -141,7 +141,7 @@ describe('a replica', () => {
     expect(shows(100, 3, entry('a', 1), entry('b', 2))).toMatch(/its owner had \{b@2\}/);
   });
 
-  it('may not mix two states, nor be where the owner never was', () => {
+  it('may not mix two states, or show a state that the owner never had', () => {
     const { offers, shows } = scene();
     offers(100, 1, entry('a', 1));
     offers(100, 3, entry('a', 1), entry('b', 2), entry('c', 3));
@@ -154,7 +154,7 @@ describe('a replica', () => {
     expect(shows(100, 1, entry('a', 1, 'old'))).toMatch(/its owner had/);
   });
 
-  it('is of a member that takes part, and in no earlier epoch than its tag says', () => {
+  it('must belong to a member with a registry, in no earlier epoch than its tag names', () => {
     const changes: readonly (readonly [Member | undefined, RegExp])[] = [
       [undefined, /keeps services of owner, which is unknown/],
       [member('owner', 100, { memberState: 'none' }), /which is none/],
@@ -235,7 +235,7 @@ describe('a replica', () => {
 });
 
 describe('what an owner offers', () => {
-  it('is what it was asked to, a change at a time or several at once', () => {
+  it('must match its registrations, applied one or several at a time', () => {
     const { owner } = scene();
     const { catalogue, checker } = owner;
     for (const [command, id] of ['a', 'b', 'c'].entries()) {
@@ -260,7 +260,7 @@ describe('what an owner offers', () => {
     expect(checker.problem).toMatch(/not asked for/);
   });
 
-  it('is never two things at one version', () => {
+  it('may not have two contents at one version', () => {
     const { owner } = scene();
     const { catalogue, checker } = owner;
     checker.asked(1, [{ id: 'a', body: bytes('a') }]);

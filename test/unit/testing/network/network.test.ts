@@ -100,7 +100,7 @@ describe('the simulated network', () => {
 });
 
 describe('a delay', () => {
-  it('has the tail that it says, cut off where it says', () => {
+  it('that is exponential has the configured mean, minimum and maximum', () => {
     const random = seededRandom(5);
     const delay = { kind: 'exponential', minMs: 10, tailMs: 20, maxMs: 100 } as const;
     const drawn = Array.from({ length: 5_000 }, () => drawDelay(delay, random));

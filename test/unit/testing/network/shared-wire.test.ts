@@ -30,7 +30,7 @@ function story(options: SimulationOptions): Simulation {
 
 describe('packets that are handed over without their bytes', () => {
   it.each([1, 2])(
-    'lead to what the bytes lead to, to the last packet (seed %i)',
+    'give the same trace and traffic as encoded packets (seed %i)',
     { timeout: 60_000 },
     (seed) => {
       const asBytes = story({ seed, bytes: true });
@@ -40,7 +40,7 @@ describe('packets that are handed over without their bytes', () => {
     },
   );
 
-  it('are bytes again for a node of another label, which drops them for it', () => {
+  it('are encoded for a node with another label, which drops them', () => {
     const hashes = [true, false].map((bytes) => {
       const sim = createSimulation({ seed: 1, nodes: 5, checks: 'none', bytes });
       sim.runUntilConverged();

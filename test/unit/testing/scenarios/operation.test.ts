@@ -3,7 +3,7 @@ import { formatScenario } from '../../../../src/testing/scenarios/operation.ts';
 import type { Operation } from '../../../../src/testing/scenarios/operation.ts';
 
 describe('a scenario', () => {
-  it('reads as a script', () => {
+  it('is printed as a readable script', () => {
     const operations: Operation[] = [
       { kind: 'start-many', count: 5, everyMs: 100 },
       { kind: 'start', id: 'db', name: 'db-1', via: ['n1'], tags: { role: 'db' }, ip: '10.9.9.9' },

@@ -40,7 +40,7 @@ describe('a scenario that does not meet its expectation', () => {
     );
   });
 
-  it('finds an event that should not have been, but only since the last mark', () => {
+  it('finds a forbidden event, but only after the last mark', () => {
     const never: Operation = { kind: 'expect', that: { kind: 'no-event', event: 'member-failed' } };
     const crash: Operation[] = [
       { kind: 'crash', nodes: ['n4'] },

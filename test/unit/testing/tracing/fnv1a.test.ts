@@ -17,7 +17,7 @@ describe('FNV-1a', () => {
     expect(fnv1a32('foobar')).toBe(0xbf9cf968);
   });
 
-  it('does not care in which pieces a text comes', () => {
+  it('gives the same hash however a text is split', () => {
     const fnv = new Fnv1a64();
     fnv.update('foo');
     fnv.update('bar');

@@ -6,7 +6,7 @@ import { PacketCodec } from '../../../../src/workers/network/packet-codec.ts';
 
 const nack = (sequence: number) => codec.encode({ kind: 'nack', sequence });
 
-it('decodes consecutive copies of a packet once, and every other packet anew', () => {
+it('the packet codec decodes consecutive copies of a packet once, and every other packet anew', () => {
   const packets = new PacketCodec({ keyring: undefined, label: '' }, Infinity);
   const [first, copy, other] = [1, 1, 2].map((sequence) => packets.open(nack(sequence)));
   expect(copy).toBe(first);
@@ -14,7 +14,7 @@ it('decodes consecutive copies of a packet once, and every other packet anew', (
   expect(other?.messages).toEqual([{ kind: 'nack', sequence: 2 }]);
 });
 
-it('neither accepts nor sends a copy under a key that has been removed', () => {
+it('the packet codec neither accepts nor sends a copy under a key that has been removed', () => {
   const [oldKey, newKey] = [new Uint8Array(16).fill(1), new Uint8Array(16).fill(2)];
   const keyring = new Keyring([oldKey, newKey]);
   const packets = new PacketCodec({ keyring, label: '' }, Infinity);

@@ -13,7 +13,7 @@ const ignored = { packet: () => undefined, accepted: () => undefined };
 describe('a placeholder', () => {
   afterEach(() => vi.useRealTimers());
 
-  it('has connections closed instead of refused, until it gives the port back', async () => {
+  it('accepts and closes connections until it releases the port', async () => {
     const network = memoryNetwork();
     const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()));
     expect(await dialled(network)).toMatchObject({ reason: 'refused' });
@@ -41,7 +41,7 @@ describe('a placeholder', () => {
     expect(expired).toHaveBeenCalledOnce();
   });
 
-  it('leaves a port alone that somebody else has', async () => {
+  it('does not take a port that is in use', async () => {
     const network = memoryNetwork();
     await network.transport().open(port, ignored);
     const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()), 3_600_000);

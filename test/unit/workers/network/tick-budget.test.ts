@@ -21,7 +21,7 @@ function thirds() {
 }
 
 describe('the budget of a tick', () => {
-  it('lets as much be done at once as there is time for, and the rest in the ticks that follow, in order', async () => {
+  it('runs jobs until the time is used up, and the rest in later ticks, in order', async () => {
     const { add, done } = thirds();
     for (let count = 1; count <= 8; count += 1) add(count);
     expect(done).toEqual([1, 2, 3]);
@@ -34,7 +34,7 @@ describe('the budget of a tick', () => {
     expect(done.at(-1)).toBe(9);
   });
 
-  it('lets nothing overtake what waits', async () => {
+  it('lets no new job overtake a waiting one', async () => {
     const { add, done } = thirds();
     for (let count = 1; count <= 4; count += 1) add(count);
     await tick();
@@ -42,7 +42,7 @@ describe('the budget of a tick', () => {
     expect(done).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('refuses more than it keeps', () => {
+  it('refuses jobs when its queue is full', () => {
     const { add } = thirds();
     const taken = Array.from({ length: workWaitingMax + 10 }, (_, count) => add(count));
     expect(taken.filter(Boolean)).toHaveLength(workWaitingMax + 3);

@@ -23,7 +23,7 @@ describeTransport('memory', () => {
 });
 
 describe('a memory network', () => {
-  it('gives ports anew that were given back, however often', async () => {
+  it('reuses released ports any number of times', async () => {
     const network = memoryNetwork();
     const opened = new Set<number>();
     for (let count = 0; count < 20_000; count += 1) {

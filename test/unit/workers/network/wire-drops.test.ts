@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Note } from '../../../../src/core/output.ts';
 import { WireDrops } from '../../../../src/workers/network/wire-drops.ts';
 
-describe('what is dropped from the wire', () => {
+describe('input that is dropped', () => {
   it('is counted, and a wrong key or label is logged once a minute with the number of repeats', () => {
     const notes: Note[] = [];
     let now = 0;

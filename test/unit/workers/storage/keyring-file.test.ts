@@ -122,7 +122,7 @@ describe('saving a keyring file', () => {
     expect(readdirSync(folder)).toEqual(['keyring.json']);
   });
 
-  it('writes where a symbolic link says', async () => {
+  it('writes to the target of a symbolic link', async () => {
     const target = join(folder, 'target.json');
     writeFileSync(target, '[]');
     symlinkSync('target.json', path);

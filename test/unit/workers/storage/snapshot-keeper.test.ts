@@ -32,7 +32,7 @@ describe('the snapshot of an engine', () => {
     await keeper.close();
   });
 
-  it('has an engine without a past start at one', async () => {
+  it('starts the clocks at 1 if nothing is stored', async () => {
     const { keeper } = keep(new MemoryDisk());
     expect(await keeper.open()).toEqual({ memberTime: 1, eventTime: 1, queryTime: 1 });
     await keeper.close();
@@ -90,7 +90,7 @@ describe('a snapshot file that cannot be opened', () => {
     });
   });
 
-  it('does not keep a running node from going on, and is made up for once it can be opened', async () => {
+  it('does not stop a running node, and is brought up to date once it can be opened', async () => {
     const disk = new MemoryDisk({ [path]: remembered });
     const open = disk.open.bind(disk);
     disk.open = () => Promise.reject(new Error('EIO'));

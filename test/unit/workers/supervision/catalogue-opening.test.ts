@@ -23,7 +23,7 @@ class FakeRuntime implements OpeningRuntime {
 }
 
 describe('opening the catalogue', () => {
-  it('asks the instance that runs, and gives it to every instance after that', async () => {
+  it('sends the command to the running engine, and starts each later engine with the catalogue open', async () => {
     const runtime = new FakeRuntime();
     const opening = new CatalogueOpening(runtime, undefined);
     expect(opening.forNextInstance()).toBeUndefined();
@@ -43,7 +43,7 @@ describe('opening the catalogue', () => {
     expect(runtime.opened).toHaveLength(1);
   });
 
-  it('waits for the next instance, which begins with it, when the thread is lost before its answer', async () => {
+  it('is not repeated after a lost thread if the next engine starts with the catalogue open', async () => {
     const runtime = new FakeRuntime();
     const opening = new CatalogueOpening(runtime, undefined);
     opening.forNextInstance();
@@ -57,7 +57,7 @@ describe('opening the catalogue', () => {
     expect(runtime.opened).toHaveLength(1);
   });
 
-  it('asks the next instance when that had begun before', async () => {
+  it('is repeated after a lost thread if the next engine has started without the catalogue', async () => {
     const runtime = new FakeRuntime();
     const opening = new CatalogueOpening(runtime, undefined);
     opening.forNextInstance();
@@ -69,7 +69,7 @@ describe('opening the catalogue', () => {
     expect(runtime.opened).toEqual([start, start]);
   });
 
-  it('fails with what the engine refuses it for, and may be tried again', async () => {
+  it('rejects with the engine’s error, and can be tried again', async () => {
     const runtime = new FakeRuntime();
     const opening = new CatalogueOpening(runtime, undefined);
     const refusal = new FolkmootError('ERR_TAGS_SIZE', 'no room for the tag', {});
@@ -81,7 +81,7 @@ describe('opening the catalogue', () => {
     expect(opening.forNextInstance()).toEqual(start);
   });
 
-  it('fails when no instance runs any more', async () => {
+  it('fails if no engine runs any more', async () => {
     const runtime = new FakeRuntime();
     const opening = new CatalogueOpening(runtime, undefined);
     runtime.running = () => Promise.reject(lost);

@@ -22,14 +22,14 @@ function statsAt(count: number): DriverStats {
 }
 
 describe('the statistics of a runtime', () => {
-  it('are those of its engine as long as there was no other', () => {
+  it('equal those of its engine until the first restart', () => {
     const lifetime = new LifetimeStats();
     const instance = {};
     lifetime.of(instance, statsAt(2));
     expect(lifetime.of(instance, statsAt(5))).toEqual(statsAt(5));
   });
 
-  it('go on from what earlier engines were last seen to have counted', () => {
+  it('add the last known counts of earlier engines', () => {
     const lifetime = new LifetimeStats();
     lifetime.of({}, statsAt(5));
     lifetime.of({}, statsAt(2));

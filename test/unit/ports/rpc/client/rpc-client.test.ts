@@ -83,7 +83,7 @@ describe('a request', () => {
     await expect(client.join(['a'])).rejects.toMatchObject({ code: 'ERR_RPC_CONNECTION' });
   });
 
-  it('rejects, and so do all others, when what comes cannot be read', async () => {
+  it('rejects, with all other requests, if a response cannot be decoded', async () => {
     await using agent = await FakeAgent.start(
       answering(({ seq }) => Buffer.concat([encodeHeader(seq, ''), Uint8Array.of(0xc1)])),
     );
@@ -94,7 +94,7 @@ describe('a request', () => {
     }
   });
 
-  it('that was answered too late leaves the ones after it in order', async () => {
+  it('that is answered too late does not disturb later requests', async () => {
     const late: { asked: Asked; socket: Socket }[] = [];
     await using agent = await FakeAgent.start(
       answering((asked, socket) => {
@@ -139,7 +139,7 @@ describe('a request', () => {
 });
 
 describe('connecting', () => {
-  it('fails by its time when the agent takes the connection and says nothing', async () => {
+  it('times out if the agent accepts the connection and stays silent', async () => {
     await using agent = await FakeAgent.start(() => undefined);
     const connecting = connectRpc({ address: agent.address, timeoutMs: 30 });
     await expect(connecting).rejects.toMatchObject({
@@ -149,7 +149,7 @@ describe('connecting', () => {
     await waitFor(() => agent.connections === 1, { describe: 'it was tried', everyMs: 1 });
   });
 
-  it('fails by the signal, before and while it waits', async () => {
+  it('is aborted by its signal, before or during the wait', async () => {
     await using agent = await FakeAgent.start(() => undefined);
     const gone = new Error('enough');
     const before = connectRpc({ address: agent.address, signal: AbortSignal.abort(gone) });
@@ -211,7 +211,7 @@ describe('a connection that was lost', () => {
     expect(agent.connections).toBe(2);
   });
 
-  it('has its streams begun again, again and again, until the agent is back', async () => {
+  it('keeps trying to resume its streams until the agent is back', async () => {
     const begin = answering((asked) => Buffer.concat([ok(asked), told(asked.seq, 'here')]));
     const agent = await FakeAgent.start(begin);
     const { address, port } = agent;
@@ -258,7 +258,7 @@ describe('a connection that was lost', () => {
     expect(errors).toMatchObject([{ code: 'ERR_RPC_CONNECTION' }, { code: 'ERR_RPC_CONNECTION' }]);
   });
 
-  it('ends a stream that was not yet agreed to, once', async () => {
+  it('fails a stream that the agent had not confirmed yet, with one error', async () => {
     await using agent = await FakeAgent.start(
       answering((_, socket) => {
         socket.destroy();

@@ -24,31 +24,34 @@ import type { Asked, Chunk, Transcript } from '../transcript.ts';
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 
 describe('Folkmoot’s client in the place of a Go client', () => {
-  it.each(transcripts)('has "$clientResult" of $command $note from $agent', async (record) => {
-    const said = bytesFrom('client', record.chunks);
-    const { asked } = readClient(said);
-    await using agent = await FakeAgent.start((socket) => replay(record.chunks, socket));
-    const auth = asked.find(({ command }) => command === 'auth')?.body as { AuthKey: string };
-    const client = await connectRpc({
-      address: agent.address,
-      ...(auth !== undefined && { authKey: auth.AuthKey }),
-    });
-    const { sent } = readAgent(bytesFrom('agent', record.chunks), asked);
-    const records = sent.filter(({ isRecord }) => isRecord).length;
-    const rest = asked.filter(({ command }) => command !== 'handshake' && command !== 'auth');
-    expect(await resultOf(client, rest, records)).toBe(record.clientResult);
-    await waitFor(() => agent.heard.length >= said.length, {
-      describe: 'the agent has heard all that the recorded one did',
-      deadlineMs: 5_000,
-      everyMs: 5,
-    });
-    await client.close();
-    const heard = readClient(agent.heard);
-    expect(heard.asked).toEqual(asked);
-    // What a client says is the same in both codecs but for signed durations.
-    const isSigned = record.client.includes('2.1.5') && record.command === 'query';
-    expect(unsigned(agent.heard)).toBe(isSigned ? unsigned(said) : toHex(said));
-  });
+  it.each(transcripts)(
+    'gets "$clientResult" for $command $note from $agent, and sends the recorded bytes',
+    async (record) => {
+      const said = bytesFrom('client', record.chunks);
+      const { asked } = readClient(said);
+      await using agent = await FakeAgent.start((socket) => replay(record.chunks, socket));
+      const auth = asked.find(({ command }) => command === 'auth')?.body as { AuthKey: string };
+      const client = await connectRpc({
+        address: agent.address,
+        ...(auth !== undefined && { authKey: auth.AuthKey }),
+      });
+      const { sent } = readAgent(bytesFrom('agent', record.chunks), asked);
+      const records = sent.filter(({ isRecord }) => isRecord).length;
+      const rest = asked.filter(({ command }) => command !== 'handshake' && command !== 'auth');
+      expect(await resultOf(client, rest, records)).toBe(record.clientResult);
+      await waitFor(() => agent.heard.length >= said.length, {
+        describe: 'the agent has heard all that the recorded one did',
+        deadlineMs: 5_000,
+        everyMs: 5,
+      });
+      await client.close();
+      const heard = readClient(agent.heard);
+      expect(heard.asked).toEqual(asked);
+      // What a client says is the same in both codecs but for signed durations.
+      const isSigned = record.client.includes('2.1.5') && record.command === 'query';
+      expect(unsigned(agent.heard)).toBe(isSigned ? unsigned(said) : toHex(said));
+    },
+  );
 });
 
 /** Bytes with the tag of a signed 32-bit timeout as that of an unsigned one. */

@@ -39,7 +39,7 @@ describe('a filter of members', () => {
   });
 });
 
-it('refuses a stream or a query whose filter is too large, and keeps the connection', async () => {
+it('the RPC port refuses a stream or a query whose filter is too large, and keeps the connection', async () => {
   const answer = vi.fn<Exchange['answer']>(() => 'go-on');
   const exchange = { answer, streams: { isFull: false } } as unknown as Exchange;
   const long = 'user,'.repeat(rpcLimits.filterLengthMax);

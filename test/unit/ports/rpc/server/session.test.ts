@@ -80,7 +80,7 @@ const query = (deadlineAt: number, respond = async (): Promise<void> => undefine
 });
 
 describe('a client of the RPC port', () => {
-  it('is heard in full again after a command that was refused for want of the key', async () => {
+  it('can authenticate and go on after a command was refused for lack of the key', async () => {
     const caller = await Caller.shaken({ authKey: 'sekret' });
     await caller.ask('event', { Name: 'x', Payload: null, Coalesce: true });
     await caller.ask('auth', { AuthKey: 'sekret' });
@@ -101,7 +101,7 @@ describe('a client of the RPC port', () => {
     expect(caller.conversation.session.isAdmitted).toBe(true);
   });
 
-  it('is counted in its requests from the handshake on, refused and unknown ones too', async () => {
+  it('has all its requests counted from the handshake on, also refused and unknown ones', async () => {
     const caller = new Caller({ authKey: 'sekret' });
     await caller.ask('handshake', { Version: 1 });
     await caller.ask('members', undefined);
@@ -193,7 +193,7 @@ describe('a client of the RPC port', () => {
     expect(await found({ Tags: new Map([['role', '.*']]) })).toEqual(['web-1', 'db-1', 'cache']);
   });
 
-  it('gets the members of the moment, which are encoded once for as long as nothing changes', async () => {
+  it('gets the current members, which are encoded only once until they change', async () => {
     const caller = await Caller.shaken();
     caller.backend.memberList = [namedMember('a')];
     await caller.ask('members', undefined);
@@ -273,7 +273,7 @@ describe('a stream of the RPC port', () => {
     caller.conversation.session.close();
   });
 
-  it('survives logs and events that end in an error, and stops what follows of a monitor', async () => {
+  it('can be stopped as a monitor, and keeps the session open if the log or the events fail', async () => {
     const caller = await Caller.shaken();
     const lines = new Subject<string>();
     caller.backend.line$ = lines;
@@ -332,7 +332,7 @@ describe('a query', () => {
     expect(caller.last).toBe('4: ok');
   });
 
-  it('is kept among 1,024 that wait for an answer; the oldest gives way', async () => {
+  it('is dropped, oldest first, when more than 1,024 wait for an answer', async () => {
     const caller = await Caller.shaken();
     await caller.ask('stream', { Type: '*' });
     for (let count = 0; count <= rpcLimits.pendingQueriesMax; count += 1) {
@@ -418,7 +418,7 @@ describe('a Folkmoot command', () => {
     return [error, ...said.map(({ Type, Json }) => `${Type}${Json}`), conversation.isClosed];
   };
 
-  it('answers by JSON, and its failure is the error', async () => {
+  it('answers in JSON, and reports a failure in the error field', async () => {
     expect(await asking('folkmoot-double', '21')).toEqual(['', '42', false]);
     expect(await asking('folkmoot-fail', '')).toEqual(['not today', 'null', false]);
     const [error] = await asking('folkmoot-double', '{');
