@@ -8,8 +8,8 @@ import { pause } from '../bench/harness/pause.ts';
 import { Crew } from '../test/support/crew.ts';
 import { startGoAgent } from '../test/support/go-agent.ts';
 import type { GoAgent } from '../test/support/go-agent.ts';
-import { startOurNode } from '../test/support/our-host.ts';
-import type { BusyWork, OurNode } from '../test/support/our-host.ts';
+import { startHostedNode } from '../test/support/folkmoot-host.ts';
+import type { BusyWork, HostedNode } from '../test/support/folkmoot-host.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Report } from './support/scenario.ts';
@@ -51,11 +51,11 @@ async function trouble(crew: Crew, forMs: number): Promise<Report> {
     agents.push(crew.add(await startGoAgent({ peer, profile, name: `go-${place}`, join })));
   }
   const [first] = agents;
-  const watcher = crew.add(await startOurNode({ name: 'watcher', profile }));
+  const watcher = crew.add(await startHostedNode({ name: 'watcher', profile }));
   await watcher.join(first?.address ?? '');
   const results: Doubts[] = [];
   for (const [place, kind] of troubles.entries()) {
-    const subject = crew.add(await startOurNode({ name: `subject-${place}`, profile }));
+    const subject = crew.add(await startHostedNode({ name: `subject-${place}`, profile }));
     await subject.join(first?.address ?? '');
     await (kind === 'stopped' ? stopAndGo(subject, forMs) : subject.host.keepBusy(kind, forMs));
     results.push({ trouble: kind, ...(await doubtsOf(subject.name, agents, watcher)) });
@@ -81,7 +81,7 @@ async function trouble(crew: Crew, forMs: number): Promise<Report> {
   };
 }
 
-async function stopAndGo({ host }: OurNode, forMs: number): Promise<void> {
+async function stopAndGo({ host }: HostedNode, forMs: number): Promise<void> {
   const endMs = performance.now() + forMs;
   while (performance.now() < endMs) {
     host.signal('SIGSTOP');
@@ -94,7 +94,7 @@ async function stopAndGo({ host }: OurNode, forMs: number): Promise<void> {
 async function doubtsOf(
   name: string,
   agents: readonly GoAgent[],
-  watcher: OurNode,
+  watcher: HostedNode,
 ): Promise<{ readonly suspected: number; readonly failed: number }> {
   const logs = agents.map(({ log }) => log);
   const times = (text: string): number =>

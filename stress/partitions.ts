@@ -9,7 +9,7 @@ import { Crew } from '../test/support/crew.ts';
 import { startGoAgent } from '../test/support/go-agent.ts';
 import { createNetwork } from '../test/support/namespaces.ts';
 import type { Network } from '../test/support/namespaces.ts';
-import { startOurNode } from '../test/support/our-host.ts';
+import { startHostedNode } from '../test/support/folkmoot-host.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import type { Observer } from '../test/support/view.ts';
 import { Dice } from './support/random.ts';
@@ -99,7 +99,7 @@ async function startMembers(network: Network, crew: Crew): Promise<readonly Obse
     const member =
       place % 2 === 0
         ? await startGoAgent({ ...host, peer, port, name, profile, config })
-        : await startOurNode({ ip: host.ip, port, name, profile, limits }, host);
+        : await startHostedNode({ ip: host.ip, port, name, profile, limits }, host);
     members.push(crew.add(member));
     if (members[0] !== undefined && place > 0) await member.join(members[0].address);
   }

@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startHost } from '../support/our-host.ts';
-import type { OurNode } from '../support/our-host.ts';
+import { startHost } from '../support/folkmoot-host.ts';
+import type { HostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { aliveView, allSee } from '../support/view.ts';
@@ -80,7 +80,7 @@ describeWithPeers('three Go agents and three Folkmoot nodes', (peer) => {
       await using crew = new Crew();
       const host = crew.add(await startHost());
       const agents: GoAgent[] = [];
-      const folkmootNodes: OurNode[] = [];
+      const folkmootNodes: HostedNode[] = [];
       for (const index of [1, 2, 3]) {
         agents.push(crew.add(await startGo(peer, `go-${index}`, setting, encrypt)));
         const { profile, ip } = setting;

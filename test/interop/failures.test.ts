@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurNode } from '../support/our-host.ts';
-import type { OurNode, OurNodeOptions } from '../support/our-host.ts';
+import { startHostedNode } from '../support/folkmoot-host.ts';
+import type { HostedNode, HostedNodeOptions } from '../support/folkmoot-host.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
@@ -39,7 +39,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
     await folkmoot1.hears('member-failed our-2');
 
-    const again = crew.add(await startOurNode(our2Options));
+    const again = crew.add(await startHostedNode(our2Options));
     await again.join(go1.address);
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
     await expectNoConflict([go1, go2], [folkmoot1, again]);
@@ -55,7 +55,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     const { go1, go2, folkmoot1, folkmoot2, our2Options } = await startCluster(crew, peer);
     await folkmoot2.host.kill();
     await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
-    const again = crew.add(await startOurNode(our2Options));
+    const again = crew.add(await startHostedNode(our2Options));
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]), 60_000);
     await expectNoConflict([go1, go2], [folkmoot1, again]);
   });
@@ -90,10 +90,10 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 interface Cluster {
   readonly go1: GoAgent;
   readonly go2: GoAgent;
-  readonly folkmoot1: OurNode;
-  readonly folkmoot2: OurNode;
+  readonly folkmoot1: HostedNode;
+  readonly folkmoot2: HostedNode;
   /** What starts `our2` again: same name, address and tags. */
-  readonly our2Options: OurNodeOptions;
+  readonly our2Options: HostedNodeOptions;
 }
 
 async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
@@ -103,8 +103,8 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const go2 = crew.add(
     await startGoAgent({ peer, config, name: 'go-2', tags: { role: 'b' }, join: [go1.address] }),
   );
-  const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
-  const folkmoot2 = crew.add(await startOurNode({ name: 'our-2', tags: { role: 'd' } }));
+  const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
+  const folkmoot2 = crew.add(await startHostedNode({ name: 'our-2', tags: { role: 'd' } }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
@@ -112,7 +112,7 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   return { go1, go2, folkmoot1, folkmoot2, our2Options };
 }
 
-async function eventsAbout(folkmoot: OurNode, name: string): Promise<readonly string[]> {
+async function eventsAbout(folkmoot: HostedNode, name: string): Promise<readonly string[]> {
   const events = await folkmoot.events();
   return events
     .filter((event) => event.endsWith(` ${name}`))
@@ -121,7 +121,7 @@ async function eventsAbout(folkmoot: OurNode, name: string): Promise<readonly st
 
 async function expectNoConflict(
   agents: readonly GoAgent[],
-  folkmootNodes: readonly OurNode[],
+  folkmootNodes: readonly HostedNode[],
 ): Promise<void> {
   for (const go of agents) expect(go.log).not.toMatch(/onflict/);
   for (const folkmoot of folkmootNodes) {

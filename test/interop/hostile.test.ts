@@ -9,8 +9,8 @@ import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { JunkSender } from '../support/junk-sender.ts';
 import { createNetwork } from '../support/namespaces.ts';
-import { errorOf, startHost, startOurNode } from '../support/our-host.ts';
-import type { OurNode } from '../support/our-host.ts';
+import { errorOf, startHost, startHostedNode } from '../support/folkmoot-host.ts';
+import type { HostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers, hasNamespaces } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
 import { seedOr } from '../support/seed.ts';
@@ -31,7 +31,7 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
       await using crew = new Crew();
       const encrypt = go === undefined ? {} : { encrypt: go };
       const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
-      const node = crew.add(await startOurNode({ name: 'our', encryptKey: folkmoot }));
+      const node = crew.add(await startHostedNode({ name: 'our', encryptKey: folkmoot }));
       const error = await errorOf(node.join(agent.address));
       expect(error).toMatchObject({ code: 'ERR_JOIN' });
       expect(error.message).toContain(agent.address);
@@ -46,7 +46,7 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
     const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
     await allSee([go1, go2], aliveView([go1, go2]));
-    const second = crew.add(await startOurNode({ name: 'go-2' }));
+    const second = crew.add(await startHostedNode({ name: 'go-2' }));
     const error = await errorOf(second.join(go1.address));
     expect(error.code).toBe('ERR_JOIN');
     expect(error.message).toMatch(/name go-2 .*Give this node another name/);
@@ -58,10 +58,10 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
     const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
-    const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
+    const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
     await folkmoot1.join(go1.address);
     await allSee([go1, go2, folkmoot1], aliveView([go1, go2, folkmoot1]));
-    const second = crew.add(await startOurNode({ name: 'go-2' }));
+    const second = crew.add(await startHostedNode({ name: 'go-2' }));
     await go1.join(second.address);
     expect(await second.closed()).toMatchObject({
       kind: 'failed',
@@ -74,8 +74,8 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   it('keeps its name against a Go agent that comes later', async () => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const folkmoot1 = crew.add(await startOurNode({ name: 'our-1' }));
-    const folkmoot2 = crew.add(await startOurNode({ name: 'our-2' }));
+    const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
+    const folkmoot2 = crew.add(await startHostedNode({ name: 'our-2' }));
     await folkmoot1.join(go1.address);
     await folkmoot2.join(go1.address);
     await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
@@ -120,7 +120,7 @@ describe('a Folkmoot node', { concurrent: true }, () => {
   });
 
   it('says which address could not be joined, and why', async () => {
-    await using node = await startOurNode({ name: 'our' });
+    await using node = await startHostedNode({ name: 'our' });
     const nobody = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const unknown = 'no-such-host.invalid:7946';
     const error = await errorOf(node.join(nobody, unknown));
@@ -153,10 +153,10 @@ describeWithPeers(
         if (host === undefined) throw new Error('one host');
         const { ip } = host;
         const target = crew.add(
-          await startOurNode({ ip, port: 7_946, name: 'target', encryptKey }, host),
+          await startHostedNode({ ip, port: 7_946, name: 'target', encryptKey }, host),
         );
         const witness = crew.add(
-          await startOurNode({ ip, port: 7_947, name: 'witness', encryptKey }, host),
+          await startHostedNode({ ip, port: 7_947, name: 'witness', encryptKey }, host),
         );
         await witness.join(target.address);
         await allSee([target, witness], aliveView([target, witness]));
@@ -189,13 +189,13 @@ describeWithPeers(
   ['debian'],
 );
 
-async function expectAlone(node: OurNode): Promise<void> {
+async function expectAlone(node: HostedNode): Promise<void> {
   expect(await node.view()).toEqual(aliveView([node]));
   expect(await node.state()).toBe('alive');
 }
 
 /** How much from the network was dropped, for whatever reason. */
-async function dropsOf(node: OurNode): Promise<number> {
+async function dropsOf(node: HostedNode): Promise<number> {
   const { drops, wireDrops } = await node.stats();
   return [...Object.values(drops), ...Object.values(wireDrops)].reduce(
     (sum, count) => sum + count,

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurNode } from '../support/our-host.ts';
-import type { OurNode } from '../support/our-host.ts';
+import { startHostedNode } from '../support/folkmoot-host.ts';
+import type { HostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
@@ -39,7 +39,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await go2.start();
     await go2.join(folkmoot1.address);
     const again = crew.add(
-      await startOurNode({ name: 'our-2', port: folkmoot2.port, tags: folkmoot2.tags }),
+      await startHostedNode({ name: 'our-2', port: folkmoot2.port, tags: folkmoot2.tags }),
     );
     await again.join(go1.address);
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
@@ -109,8 +109,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 interface Cluster {
   readonly go1: GoAgent;
   readonly go2: GoAgent;
-  readonly folkmoot1: OurNode;
-  readonly folkmoot2: OurNode;
+  readonly folkmoot1: HostedNode;
+  readonly folkmoot2: HostedNode;
 }
 
 // The local profile sends news to two members only, dead ones among them, and a prune that is missed
@@ -120,8 +120,10 @@ const profile = 'lan';
 async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const go1 = crew.add(await startGoAgent({ peer, profile, name: 'go-1', tags: { role: 'a' } }));
   const go2 = crew.add(await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }));
-  const folkmoot1 = crew.add(await startOurNode({ profile, name: 'our-1', tags: { role: 'c' } }));
-  const folkmoot2 = crew.add(await startOurNode({ profile, name: 'our-2' }));
+  const folkmoot1 = crew.add(
+    await startHostedNode({ profile, name: 'our-1', tags: { role: 'c' } }),
+  );
+  const folkmoot2 = crew.add(await startHostedNode({ profile, name: 'our-2' }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));

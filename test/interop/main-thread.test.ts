@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
-import { startOurNode } from '../support/our-host.ts';
-import type { OurNode } from '../support/our-host.ts';
+import { startHostedNode } from '../support/folkmoot-host.ts';
+import type { HostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
@@ -94,15 +94,15 @@ interface Cluster {
   readonly go1: GoAgent;
   readonly go2: GoAgent;
   /** A Folkmoot node that nothing happens to. */
-  readonly watcher: OurNode;
-  readonly subject: OurNode;
+  readonly watcher: HostedNode;
+  readonly subject: HostedNode;
 }
 
 async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const profile = 'lan';
   const go1 = crew.add(await startGoAgent({ peer, profile, name: 'go-1' }));
-  const watcher = crew.add(await startOurNode({ profile, name: 'watcher' }));
-  const subject = crew.add(await startOurNode({ profile, name: 'subject' }));
+  const watcher = crew.add(await startHostedNode({ profile, name: 'watcher' }));
+  const subject = crew.add(await startHostedNode({ profile, name: 'subject' }));
   await watcher.join(go1.address);
   await subject.join(go1.address);
   await allSee([go1, watcher, subject], aliveView([go1, watcher, subject]));
@@ -117,7 +117,7 @@ async function expectNeverSuspected(
   {
     agents,
     folkmootNodes,
-  }: { readonly agents: readonly GoAgent[]; readonly folkmootNodes: readonly OurNode[] },
+  }: { readonly agents: readonly GoAgent[]; readonly folkmootNodes: readonly HostedNode[] },
 ): Promise<void> {
   for (const go of agents) expect(go.log).not.toContain(`Suspect ${name} has failed`);
   for (const folkmoot of folkmootNodes) {
@@ -127,7 +127,7 @@ async function expectNeverSuspected(
 }
 
 /** What `member$` told about one member, in order. */
-async function story(folkmoot: OurNode, name: string): Promise<readonly string[]> {
+async function story(folkmoot: HostedNode, name: string): Promise<readonly string[]> {
   const events = await folkmoot.events();
   return events
     .filter((event) => event.endsWith(` ${name}`))

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { createNetwork } from '../support/namespaces.ts';
-import { startOurNode } from '../support/our-host.ts';
-import type { OurNode } from '../support/our-host.ts';
+import { startHostedNode } from '../support/folkmoot-host.ts';
+import type { HostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers, hasNamespaces } from '../support/peers.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -30,8 +30,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes in network namespaces', 
       crew.add(await startGoAgent({ ...h1, peer, port, name: 'go-2', config: go })),
     ];
     const [folkmoot1, folkmoot2] = [
-      crew.add(await startOurNode({ ip: h2.ip, port, name: 'our-1', limits: folkmoot }, h2)),
-      crew.add(await startOurNode({ ip: h3.ip, port, name: 'our-2', limits: folkmoot }, h3)),
+      crew.add(await startHostedNode({ ip: h2.ip, port, name: 'our-1', limits: folkmoot }, h2)),
+      crew.add(await startHostedNode({ ip: h3.ip, port, name: 'our-2', limits: folkmoot }, h3)),
     ];
     const everybody = [go1, go2, folkmoot1, folkmoot2];
     for (const member of [go2, folkmoot1, folkmoot2]) await member.join(go1.address);
@@ -54,7 +54,7 @@ describeWithPeers('two Go agents and two Folkmoot nodes in network namespaces', 
   });
 });
 
-async function forgets(folkmoot: OurNode, names: readonly string[]): Promise<void> {
+async function forgets(folkmoot: HostedNode, names: readonly string[]): Promise<void> {
   await waitFor(
     async () => {
       const members = await folkmoot.members();

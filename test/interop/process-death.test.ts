@@ -4,7 +4,7 @@ import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { complaintsIn, startGoAgent } from '../support/go-agent.ts';
-import { startOurNode } from '../support/our-host.ts';
+import { startHostedNode } from '../support/folkmoot-host.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { aliveView, allSee } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -21,7 +21,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     );
     const folkmootNodes = await Promise.all(
       ['our-1', 'our-2', 'our-3'].map(async (name) =>
-        crew.add(await startOurNode({ name, profile })),
+        crew.add(await startHostedNode({ name, profile })),
       ),
     );
     for (const folkmoot of folkmootNodes) await folkmoot.join(go1.address);

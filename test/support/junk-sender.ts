@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from './child.ts';
-import type { OurNode } from './our-host.ts';
+import type { HostedNode } from './folkmoot-host.ts';
 import { waitFor } from './wait-for.ts';
 
 const program = fileURLToPath(new URL('junk-process.mjs', import.meta.url));
@@ -21,12 +21,12 @@ export interface JunkOptions {
 
 export class JunkSender implements AsyncDisposable {
   readonly #child: Child;
-  readonly #target: OurNode;
+  readonly #target: HostedNode;
   readonly #waiting = new Map<number, () => void>();
   readonly #ready: Promise<void>;
   #serial = 0;
 
-  constructor(target: OurNode, { ip, seed, key, prefix }: JunkOptions) {
+  constructor(target: HostedNode, { ip, seed, key, prefix }: JunkOptions) {
     this.#target = target;
     const args = [program, ip, String(target.port), String(seed), ...(key ? [key] : [])];
     this.#child = new Child({ command: process.execPath, args, prefix, ipc: true });

@@ -10,7 +10,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { AggregatorRegistry, Counter, Registry } from 'prom-client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { risingIn, valuesIn } from '../../support/metric-lines.ts';
-import { startHost } from '../../support/our-host.ts';
+import { startHost } from '../../support/folkmoot-host.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 let node: FolkmootNode;

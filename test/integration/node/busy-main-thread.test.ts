@@ -4,8 +4,8 @@
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { startOurNode } from '../../support/our-host.ts';
-import type { BusyWork } from '../../support/our-host.ts';
+import { startHostedNode } from '../../support/folkmoot-host.ts';
+import type { BusyWork } from '../../support/folkmoot-host.ts';
 import { aliveView, allSee } from '../../support/view.ts';
 
 const works: readonly BusyWork[] = ['loop', 'garbage', 'heap snapshot'];
@@ -14,8 +14,8 @@ const busyMs = 5_000;
 
 it.concurrent.each(works)('nobody suspects a node whose main thread is busy: %s', async (work) => {
   await using crew = new Crew();
-  const watcher = crew.add(await startOurNode({ name: 'watcher' }));
-  const subject = crew.add(await startOurNode({ name: 'subject' }));
+  const watcher = crew.add(await startHostedNode({ name: 'watcher' }));
+  const subject = crew.add(await startHostedNode({ name: 'subject' }));
   await subject.join(watcher.address);
   await allSee([watcher, subject], aliveView([watcher, subject]));
   const { probes } = await watcher.stats();

@@ -4,8 +4,8 @@
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { startHost } from '../../support/our-host.ts';
-import type { OurNode } from '../../support/our-host.ts';
+import { startHost } from '../../support/folkmoot-host.ts';
+import type { HostedNode } from '../../support/folkmoot-host.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -14,7 +14,7 @@ const jumps = [hourMs, -400 * 24 * hourMs, 400 * 24 * hourMs, 0];
 
 it('members whose clocks jump suspect nobody, forget nobody, and still see who dies', async () => {
   await using crew = new Crew();
-  const nodes: OurNode[] = [];
+  const nodes: HostedNode[] = [];
   for (const name of ['a', 'b', 'c', 'd']) {
     const host = crew.add(await startHost({ hasOwnClock: true }));
     // A failed member is forgotten after a minute, not after what a clock says.

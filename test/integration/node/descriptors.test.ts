@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { errorOf, startOurNode } from '../../support/our-host.ts';
-import type { OurNode } from '../../support/our-host.ts';
+import { errorOf, startHostedNode } from '../../support/folkmoot-host.ts';
+import type { HostedNode } from '../../support/folkmoot-host.ts';
 import { aliveView, allSee } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -48,12 +48,12 @@ describe('a node whose process may open few files', () => {
   });
 });
 
-async function poorAndRich(crew: Crew): Promise<{ poor: OurNode; rich: OurNode }> {
+async function poorAndRich(crew: Crew): Promise<{ poor: HostedNode; rich: HostedNode }> {
   const limit = ['sh', '-c', `ulimit -n ${descriptors}; exec "$@"`, 'sh'];
   // Streams that say nothing are kept for so long.
   const profile = 'lan';
-  const poor = crew.add(await startOurNode({ name: 'poor', profile }, { prefix: limit }));
-  const rich = crew.add(await startOurNode({ name: 'rich', profile }));
+  const poor = crew.add(await startHostedNode({ name: 'poor', profile }, { prefix: limit }));
+  const rich = crew.add(await startHostedNode({ name: 'rich', profile }));
   await rich.join(poor.address);
   await allSee([poor, rich], aliveView([poor, rich]));
   // The join's connection frees a descriptor when it closes. It has closed once the tether that follows it is open.
@@ -68,7 +68,7 @@ async function poorAndRich(crew: Crew): Promise<{ poor: OurNode; rich: OurNode }
 }
 
 /** What needs no new descriptor goes on: packets, and what they carry. */
-async function staysMember(poor: OurNode, rich: OurNode): Promise<void> {
+async function staysMember(poor: HostedNode, rich: HostedNode): Promise<void> {
   await poor.setTags({ is: 'poor' });
   await allSee([poor, rich], aliveView([poor, rich]));
   const { probes } = await rich.stats();
@@ -78,8 +78,8 @@ async function staysMember(poor: OurNode, rich: OurNode): Promise<void> {
   expect(await rich.suspicions()).toEqual([]);
 }
 
-async function letsIn(crew: Crew, [poor, rich]: readonly [OurNode, OurNode]): Promise<void> {
-  const late = crew.add(await startOurNode({ name: 'late', profile: 'lan' }));
+async function letsIn(crew: Crew, [poor, rich]: readonly [HostedNode, HostedNode]): Promise<void> {
+  const late = crew.add(await startHostedNode({ name: 'late', profile: 'lan' }));
   await waitFor(async () => (await late.join(poor.address)).joined.length === 1, {
     describe: 'poor lets a member join',
   });

@@ -4,8 +4,8 @@
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/crew.ts';
-import { startOurNode } from '../../support/our-host.ts';
-import type { OurNode, OurNodeOptions, ToldEvent } from '../../support/our-host.ts';
+import { startHostedNode } from '../../support/folkmoot-host.ts';
+import type { HostedNode, HostedNodeOptions, ToldEvent } from '../../support/folkmoot-host.ts';
 import { allSee, aliveView } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -17,7 +17,7 @@ describe('a process that dies', () => {
     await using crew = new Crew();
     // No suspicion ends within this test.
     const nodes = await startCluster(crew, 8, { profile: { ...profiles.lan, suspicionMult: 60 } });
-    const [victim, ...others] = nodes as [OurNode, ...OurNode[]];
+    const [victim, ...others] = nodes as [HostedNode, ...HostedNode[]];
     await victim.host.kill();
     await Promise.all(others.map((other) => failureOf(other, victim.name)));
     const reasons = await Promise.all(others.map((other) => other.why(victim.name)));
@@ -27,7 +27,7 @@ describe('a process that dies', () => {
   it('is detected only by suspicion if tethers are turned off', async () => {
     await using crew = new Crew();
     const nodes = await startCluster(crew, 3, { limits: { tethers: false } });
-    const [victim, ...others] = nodes as [OurNode, ...OurNode[]];
+    const [victim, ...others] = nodes as [HostedNode, ...HostedNode[]];
     expect(await Promise.all(nodes.map(tethersOf))).toEqual([0, 0, 0]);
     const killedAt = Date.now();
     await victim.host.kill();
@@ -43,7 +43,7 @@ describe('a process that lives', () => {
     async (how) => {
       await using crew = new Crew();
       const nodes = await startCluster(crew, 4);
-      const [faulty, ...others] = nodes as [OurNode, ...OurNode[]];
+      const [faulty, ...others] = nodes as [HostedNode, ...HostedNode[]];
       await faulty.host.killWorkers(how);
       await waitFor(async () => (await restartsOf(faulty)) === 1, {
         describe: 'its thread is started again',
@@ -60,7 +60,7 @@ describe('a process that lives', () => {
   it('is neither suspected nor failed if its process ends after it has left', async () => {
     await using crew = new Crew();
     const nodes = await startCluster(crew, 3);
-    const [leaver, ...others] = nodes as [OurNode, ...OurNode[]];
+    const [leaver, ...others] = nodes as [HostedNode, ...HostedNode[]];
     await leaver.leave();
     await leaver.host.kill();
     for (const other of others) {
@@ -74,13 +74,15 @@ describe('a process that lives', () => {
 async function startCluster(
   crew: Crew,
   count: number,
-  options: Partial<OurNodeOptions> = {},
-): Promise<readonly OurNode[]> {
+  options: Partial<HostedNodeOptions> = {},
+): Promise<readonly HostedNode[]> {
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const nodes = await Promise.all(
-    names.map(async (name) => crew.add(await startOurNode({ profile: 'lan', ...options, name }))),
+    names.map(async (name) =>
+      crew.add(await startHostedNode({ profile: 'lan', ...options, name })),
+    ),
   );
-  const [first, ...others] = nodes as [OurNode, ...OurNode[]];
+  const [first, ...others] = nodes as [HostedNode, ...HostedNode[]];
   await Promise.all(others.map((other) => other.join(first.address)));
   await allSee(nodes, aliveView(nodes));
   if (options.limits?.tethers !== false) await areTethered(nodes);
@@ -88,22 +90,22 @@ async function startCluster(
 }
 
 /** Each node dials two others, if there are two, and has those that dialled it beside. */
-async function areTethered(nodes: readonly OurNode[]): Promise<void> {
+async function areTethered(nodes: readonly HostedNode[]): Promise<void> {
   await waitFor(async () => (await Promise.all(nodes.map(tethersOf))).every((held) => held >= 2), {
     describe: 'all hold tethers with two others',
   });
 }
 
-async function tethersOf(node: OurNode): Promise<number> {
+async function tethersOf(node: HostedNode): Promise<number> {
   return (await node.stats()).tethers;
 }
 
-async function restartsOf(node: OurNode): Promise<number> {
+async function restartsOf(node: HostedNode): Promise<number> {
   // In between there is no engine to ask.
   return (await node.stats()).restarts;
 }
 
-function failureOf(node: OurNode, name: string): Promise<ToldEvent> {
+function failureOf(node: HostedNode, name: string): Promise<ToldEvent> {
   return waitFor(
     async () =>
       (await node.told()).find(

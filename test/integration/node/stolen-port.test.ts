@@ -8,8 +8,8 @@ import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
-import { startOurNode } from '../../support/our-host.ts';
-import type { OurNode } from '../../support/our-host.ts';
+import { startHostedNode } from '../../support/folkmoot-host.ts';
+import type { HostedNode } from '../../support/folkmoot-host.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -39,17 +39,17 @@ it('a node whose port is not given back says so, and which port it was', async (
   thief.close();
 });
 
-async function startPair(crew: Crew): Promise<{ watcher: OurNode; subject: OurNode }> {
+async function startPair(crew: Crew): Promise<{ watcher: HostedNode; subject: HostedNode }> {
   const profile = 'lan';
-  const watcher = crew.add(await startOurNode({ name: 'watcher', profile }));
-  const subject = crew.add(await startOurNode({ name: 'subject', profile }));
+  const watcher = crew.add(await startHostedNode({ name: 'watcher', profile }));
+  const subject = crew.add(await startHostedNode({ name: 'subject', profile }));
   await subject.join(watcher.address);
   await allSee([watcher, subject], aliveView([watcher, subject]));
   return { watcher, subject };
 }
 
 /** Kills the node's thread, and takes its port as soon as that is free. */
-async function steal(node: OurNode): Promise<Thief> {
+async function steal(node: HostedNode): Promise<Thief> {
   const killed = node.host.killWorkers('exit');
   const thief = await waitFor(() => bound(node.port), {
     describe: 'the port is free for a moment',

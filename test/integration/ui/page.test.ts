@@ -22,8 +22,8 @@ import {
   paleTexts,
   textOf,
 } from '../../support/browser.ts';
-import { startOurNode } from '../../support/our-host.ts';
-import type { OurNode } from '../../support/our-host.ts';
+import { startHostedNode } from '../../support/folkmoot-host.ts';
+import type { HostedNode } from '../../support/folkmoot-host.ts';
 import { expectEachRowFound, searchFor } from '../../support/page-search.ts';
 
 const hostile = '<img src=x onerror="document.title=\'run\'">';
@@ -33,7 +33,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
   let node: FolkmootNode;
   let other: FolkmootNode;
   /** In a process of its own, which can be stopped. */
-  let third: OurNode;
+  let third: HostedNode;
   let services: Registry;
   let checked: Server;
   let browser: Browser;
@@ -50,7 +50,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     const common = { bind: '127.0.0.1:0', profile: 'local' } as const;
     node = await createNode({ name: 'n1', ...common });
     other = await createNode({ name: 'n2', ...common, tags: { role: 'db' } });
-    third = await startOurNode({ name: 'n3', profile: 'local' });
+    third = await startHostedNode({ name: 'n3', profile: 'local' });
     services = await createRegistry(other);
     const server = await serveConsulHttp(node, { listen: '127.0.0.1:0' });
     const locked = await serveConsulHttp(node, { listen: '127.0.0.1:0', readToken });

@@ -20,7 +20,7 @@ export interface ToldEvent {
   readonly cause: Cause;
 }
 
-export interface OurNodeOptions extends Omit<NodeOptions, 'logger' | 'bind'> {
+export interface HostedNodeOptions extends Omit<NodeOptions, 'logger' | 'bind'> {
   readonly name: string;
   readonly tags?: Readonly<Record<string, string>>;
   /** IP to listen on; default `127.0.0.1`. */
@@ -50,10 +50,10 @@ export async function errorOf(promise: Promise<unknown>): Promise<ErrorRecord> {
 }
 
 /** Starts a process with one node in it. */
-export async function startOurNode(
-  options: OurNodeOptions,
+export async function startHostedNode(
+  options: HostedNodeOptions,
   host: HostOptions = {},
-): Promise<OurNode> {
+): Promise<HostedNode> {
   const started = await startHost(host);
   try {
     return await started.createNode(options);
@@ -80,7 +80,7 @@ export async function startHost(options: HostOptions = {}): Promise<FolkmootHost
   return host;
 }
 
-const program = fileURLToPath(new URL('our-host-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('folkmoot-host-process.mjs', import.meta.url));
 const killer = fileURLToPath(new URL('worker-killer.cjs', import.meta.url));
 const clockSetter = new URL('clock-setter.mjs', import.meta.url).href;
 
@@ -124,12 +124,12 @@ export class FolkmootHost implements AsyncDisposable {
     });
   }
 
-  async createNode(options: OurNodeOptions): Promise<OurNode> {
+  async createNode(options: HostedNodeOptions): Promise<HostedNode> {
     const { ip = '127.0.0.1', port = await freePort(ip), ...rest } = options;
     const bind = ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
     const node = { profile: 'lan' as const, ...rest, bind };
     const { address } = (await this.order('create', options.name, node)) as { address: string };
-    return new OurNode(this, options, address);
+    return new HostedNode(this, options, address);
   }
 
   /** Ends the process at once. */
@@ -202,14 +202,14 @@ type Answer =
   | { readonly id: number; readonly ok: true; readonly value: unknown }
   | { readonly id: number; readonly ok: false; readonly error: ErrorRecord | string };
 
-export class OurNode implements Observer, AsyncDisposable {
+export class HostedNode implements Observer, AsyncDisposable {
   readonly host: FolkmootHost;
   readonly name: string;
   readonly address: string;
   readonly port: number;
   tags: Readonly<Record<string, string>>;
 
-  constructor(host: FolkmootHost, options: OurNodeOptions, address: string) {
+  constructor(host: FolkmootHost, options: HostedNodeOptions, address: string) {
     this.host = host;
     this.name = options.name;
     this.address = address;

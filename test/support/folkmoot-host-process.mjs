@@ -1,4 +1,4 @@
-/** The process that `our-host.ts` starts: it runs Folkmoot nodes as an embedding program would, on orders over IPC. */
+/** The process that `folkmoot-host.ts` starts: it runs Folkmoot nodes as an embedding program would, on orders over IPC. */
 
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
