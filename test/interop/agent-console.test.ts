@@ -25,7 +25,7 @@ interface Side {
   readonly nobody: string;
 }
 
-async function startSide(crew: Crew, peer: Peer, kind: 'go' | 'ours'): Promise<Side> {
+async function startSide(crew: Crew, peer: Peer, kind: 'go' | 'folkmoot'): Promise<Side> {
   const friend = crew.add(await startGoAgent({ peer, name: 'friend' }));
   const port = await freePort('127.0.0.1');
   const flags = [
@@ -111,7 +111,10 @@ const isLog = (line: string): boolean => / agent(?:\.ipc)?: | serf: EventMember/
 describeWithPeers('the console', (peer) => {
   it('prints the same as a Go agent from start to end, except for the reasons of failures', async () => {
     await using crew = new Crew();
-    const sides = await Promise.all([startSide(crew, peer, 'go'), startSide(crew, peer, 'ours')]);
+    const sides = await Promise.all([
+      startSide(crew, peer, 'go'),
+      startSide(crew, peer, 'folkmoot'),
+    ]);
     await Promise.all(sides.map(drive));
     const [go = [], folkmoot = []] = sides.map(inWords);
     const logAt = go.indexOf('==> Log data will now stream in as it occurs:');

@@ -83,11 +83,11 @@ async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unk
   const config = { event_handlers: [place.script], tags, ...more };
   const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
   const folkmoot = crew.add(
-    await startFolkmootAgent({ name: 'ours', config, flags: [`-join=${go.address}`] }),
+    await startFolkmootAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
   );
   for (const [name, other] of [
-    ['go', 'ours'],
-    ['ours', 'go'],
+    ['go', 'folkmoot'],
+    ['folkmoot', 'go'],
   ] as const) {
     await waitFor(async () => (await place.about(name, `${other}\t`)).length, {
       describe: `${name} records that ${other} is here`,
@@ -108,7 +108,7 @@ async function expectSame(place: Place, what: string): Promise<readonly string[]
   return waitFor(
     async () => {
       const [go, folkmoot] = await Promise.all(
-        ['go', 'ours'].map((name) => place.about(name, what)),
+        ['go', 'folkmoot'].map((name) => place.about(name, what)),
       );
       expect(go).not.toEqual([]);
       expect(folkmoot).toEqual(go);
@@ -203,7 +203,7 @@ describeWithPeers('the same script', (peer) => {
     const profile = 'lan';
     const go = crew.add(await startGoAgent({ peer, profile, name: 'go', config }));
     const flags = [`-profile=${profile}`, `-join=${go.address}`];
-    crew.add(await startFolkmootAgent({ name: 'ours', config, flags }));
+    crew.add(await startFolkmootAgent({ name: 'folkmoot', config, flags }));
     const third = crew.add(
       await startGoAgent({ peer, profile, name: 'third', join: [go.address] }),
     );
@@ -211,7 +211,7 @@ describeWithPeers('the same script', (peer) => {
     const expectRuns = (what: string, runs: readonly number[]): Promise<unknown> =>
       waitFor(
         async () => {
-          for (const name of ['go', 'ours']) {
+          for (const name of ['go', 'folkmoot']) {
             const text = await readFile(`${file}${name}`, 'utf8').catch(() => '');
             const lines = text.split('\n').filter((line) => line.endsWith(` ${what}`));
             // Go tells of an update again and again.

@@ -35,7 +35,7 @@ const startGo = ({ ip, prefix }: NamespaceHost, peer: Peer) =>
   startGoAgent({ peer, name: 'go', ip, port, prefix, config });
 
 const startFolkmoot = ({ ip, prefix }: NamespaceHost) =>
-  startFolkmootAgent({ name: 'ours', prefix, config, flags: [`-bind=${ip}:${port}`] });
+  startFolkmootAgent({ name: 'folkmoot', prefix, config, flags: [`-bind=${ip}:${port}`] });
 
 describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () => {
   describeWithPeers('with the same -discover', (peer) => {
@@ -47,7 +47,7 @@ describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () =>
       const folkmoot = agents.add(await startFolkmoot(two));
       await folkmoot.says('agent.mdns: Joined 1 hosts');
       await folkmoot.says(`EventMemberJoin: go ${one.ip}`);
-      await waitFor(() => go.log.includes(`EventMemberJoin: ours ${two.ip}`), {
+      await waitFor(() => go.log.includes(`EventMemberJoin: folkmoot ${two.ip}`), {
         describe: 'the Go agent knows Folkmoot',
       });
     });
@@ -58,7 +58,7 @@ describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () =>
       const [one, two] = await twoHosts(crew);
       const folkmoot = agents.add(await startFolkmoot(one));
       const go = agents.add(await startGo(two, peer));
-      await waitFor(() => go.log.includes(`EventMemberJoin: ours ${one.ip}`), {
+      await waitFor(() => go.log.includes(`EventMemberJoin: folkmoot ${one.ip}`), {
         describe: 'the Go agent finds Folkmoot',
         // It listens for a second at its start, which a crowded machine may miss, and looks again each minute.
         deadlineMs: 80_000,

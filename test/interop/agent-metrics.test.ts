@@ -112,12 +112,12 @@ describeWithPeers('the names of metrics', (peer) => {
     );
     const folkmoot = crew.add(
       await startFolkmootAgent({
-        name: 'ours',
+        name: 'folkmoot',
         flags: [`-encrypt=${encrypt}`],
         config: {
           ...common,
           statsd_addr: folkmootServer.address,
-          snapshot_path: join(folder, 'ours'),
+          snapshot_path: join(folder, 'folkmoot'),
         },
       }),
     );

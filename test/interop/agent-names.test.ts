@@ -12,7 +12,7 @@ import { describeWithPeers } from '../support/peers.ts';
 import type { Peer } from '../support/peers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-type Kind = 'go' | 'ours';
+type Kind = 'go' | 'folkmoot';
 type Agent = GoAgent | FolkmootAgent;
 
 async function start(crew: Crew, peer: Peer, kind: Kind, name: string, join?: Agent) {
@@ -33,8 +33,8 @@ function introduce(agent: Agent, other: Agent): Promise<unknown> {
 
 describeWithPeers('a name that two agents claim', (peer) => {
   it.each<[holder: Kind, stranger: Kind]>([
-    ['go', 'ours'],
-    ['ours', 'go'],
+    ['go', 'folkmoot'],
+    ['folkmoot', 'go'],
   ])(
     'is kept by the agent that most members know (%s), and given up by the other (%s)',
     async (...kinds) => {
@@ -46,10 +46,10 @@ describeWithPeers('a name that two agents claim', (peer) => {
       // One vote may be lost on the way.
       const voters = await Promise.all([
         start(crew, peer, 'go', 'v1', holder),
-        start(crew, peer, 'ours', 'v2', holder),
+        start(crew, peer, 'folkmoot', 'v2', holder),
         start(crew, peer, 'go', 'v3', holder),
       ]);
-      const witness = await start(crew, peer, 'ours', 'v4', stranger);
+      const witness = await start(crew, peer, 'folkmoot', 'v4', stranger);
       const [first] = voters;
       await introduce(witness, first);
       // It would hear of its rival by gossip too, but that is left to chance.

@@ -93,14 +93,14 @@ describeWithPeers('by signals', (peer) => {
       // Each leaves a cluster of two, so that how long it takes does not depend on the other.
       const [besideGo, besideFolkmoot] = await Promise.all([
         startGoAgent({ peer, name: 'beside-go', profile }),
-        startGoAgent({ peer, name: 'beside-ours', profile }),
+        startGoAgent({ peer, name: 'beside-folkmoot', profile }),
       ]);
       crew.add(besideGo);
       crew.add(besideFolkmoot);
       const [go, folkmoot] = await Promise.all([
         startGoAgent({ peer, name: `go-${name}`, profile, join: [besideGo.address], config }),
         startFolkmootAgent({
-          name: `ours-${name}`,
+          name: `folkmoot-${name}`,
           config,
           flags: [`-profile=${profile}`, `-join=${besideFolkmoot.address}`],
         }),

@@ -85,9 +85,9 @@ const framed = (name: string): Buffer => {
 describe('by UDP', () => {
   it.each([
     ['without EDNS', undefined, 512],
-    ['of who takes less than everybody must', 100, 512],
-    ['of who takes some', 1_232, 1_232],
-    ['of who takes more than it should', 65_000, 2_000],
+    ['with an EDNS size below 512 bytes', 100, 512],
+    ['with a usual EDNS size', 1_232, 1_232],
+    ['with an EDNS size above the limit', 65_000, 2_000],
   ])(
     'a question %s gets the records that fit, with the truncation flag',
     async (_, takes, bytesMax) => {

@@ -17,10 +17,10 @@ const sized = 'Content-Length: 2\r\n\r\nok';
 
 describe('an answer that curl reads', () => {
   it.each([
-    ['as it should be', `HTTP/1.1 200 OK\r\n${sized}`],
-    ['by line feeds alone', 'HTTP/1.1 200 OK\n\nok'],
+    ['well-formed', `HTTP/1.1 200 OK\r\n${sized}`],
+    ['with bare line feeds', 'HTTP/1.1 200 OK\n\nok'],
     [
-      'by line feeds alone, in chunks',
+      'with bare line feeds, in chunks',
       'HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2\nok\n0\n\n',
     ],
     ['with a header of 90 KB', `HTTP/1.1 200 OK\r\nX-Policy: ${'a'.repeat(90_000)}\r\n${sized}`],
@@ -42,7 +42,7 @@ describe('an answer that curl reads', () => {
       'that is announced',
       `HTTP/1.1 103 Early Hints\r\nLink: <a>\r\n\r\nHTTP/1.1 200 OK\r\n${sized}`,
     ],
-    ['with more than it promised', `HTTP/1.1 200 OK\r\n${sized}, and more`],
+    ['with more bytes than its Content-Length', `HTTP/1.1 200 OK\r\n${sized}, and more`],
   ])('is read: %s', (_, answer) => {
     expect(read(answer)).toBe('200 OK|ok');
     expect(read(answer, { size: 1 })).toBe('200 OK|ok');

@@ -29,11 +29,11 @@ describe('the samples since the last read', () => {
   const now = { count: 10, latest: [7, 8, 9, 10] };
 
   it.each([
-    ['is all for who has read nothing', undefined, [7, 8, 9, 10]],
-    ['is what came since', { count: 8, latest: [] }, [9, 10]],
-    ['is nothing if nothing came', { count: 10, latest: [] }, []],
-    ['is what is kept for who comes too late', { count: 1, latest: [] }, [7, 8, 9, 10]],
-    ['is all when it was begun anew', { count: 11, latest: [] }, [7, 8, 9, 10]],
+    ['are all samples at the first read', undefined, [7, 8, 9, 10]],
+    ['are the new samples', { count: 8, latest: [] }, [9, 10]],
+    ['are empty if none was added', { count: 10, latest: [] }, []],
+    ['are only the retained samples for a late reader', { count: 1, latest: [] }, [7, 8, 9, 10]],
+    ['are all samples after the sampler has restarted', { count: 11, latest: [] }, [7, 8, 9, 10]],
   ])('%s', (_, before, expected) => {
     expect(samplesSince(before, now)).toEqual(expected);
   });
