@@ -14,18 +14,7 @@ async function freeSpace(): Promise<CheckOutcome> {
 }
 
 const disk = createActor(checkMachine.provide({ actors: { run: fromPromise(freeSpace) } }), {
-  input: {
-    intervalMs: 1000,
-    timeoutMs: 500,
-    jitter: 0.1,
-    rise: 2,
-    fall: 3,
-    initialStatus: 'critical',
-    deregisterCriticalAfterMs: undefined,
-    ttlMs: undefined,
-    resumed: undefined,
-    seed: Date.now(),
-  },
+  input: { intervalMs: 1000 },
 });
 disk.on('verdict', ({ status, output }) => {
   console.log(`the disk is ${status}: ${output}`);

@@ -45,6 +45,8 @@ export function follow(node: FolkmootNode, name: string): void {
   const actor = createActor(followMember(node, name).provide({ actions: { onSuspect } }));
   actor.on('suspect', ({ cause }) => console.log(cause.kind));
   actor.start();
+  // @ts-expect-error A follower without a name needs its input.
+  createActor(followMember(node));
 }
 
 const life = createActor(lifecycleMachine).start();
@@ -61,6 +63,17 @@ const run = fromPromise<CheckOutcome, CheckRunInput>(async () => ({
   output: '',
 }));
 export const check = checkMachine.provide({ actors: { run } });
+const isUp = fromPromise(async () => true);
+export const checks = [
+  checkMachine.provide({ actors: { run: isUp, turn: isUp } }),
+  checkMachine.provide({
+    actors: { run: fromPromise(async ({ input }) => String(input.subject)) },
+  }),
+];
+createActor(check, { input: { intervalMs: 1_000 } });
+createActor(freezeMachine);
+// @ts-expect-error An interval is a number.
+createActor(check, { input: { intervalMs: '1s' } });
 
 export const fact: FactOf<typeof memberMachine> = 'member-left';
 // @ts-expect-error There is no such fact.

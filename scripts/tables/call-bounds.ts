@@ -118,7 +118,7 @@ export const callSections: Sections = {
     {
       seen: 'The node shuts down with `ERR_WORKER`',
       bounds: {
-        'workers/supervision/supervised-runtime.ts': [
+        'model/machine-defaults.ts': [
           '{restartsMax} restarts of the worker thread in {windowMs}. Each restart is delayed by {backoffMsMin} to {backoffMsMax}',
         ],
       },

@@ -1,29 +1,10 @@
 /** Type definitions for validated health checks. A check is plain data, so it can be sent to another thread. */
 
+import type { CheckTiming } from '../model/machine-defaults.ts';
 import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/service.ts';
 
 /** Maximum value of any duration in a check's options: 100 years. */
 export const checkTimeMsMax = 100 * 365 * 24 * 3_600_000;
-
-/** Settings common to all kinds of checks. */
-export interface CheckTiming {
-  /** The time between the starts of two consecutive runs. */
-  readonly intervalMs: number;
-  /** Maximum duration of a run. A run that takes longer is aborted and counts as critical. */
-  readonly timeoutMs: number;
-  /** Maximum random shift of each run's start, as a fraction (0 to 1) of the interval. */
-  readonly jitter: number;
-  /** The number of consecutive successful runs after which a critical check recovers. */
-  readonly rise: number;
-  /** The number of consecutive failed runs after which a check becomes critical. */
-  readonly fall: number;
-  /** The number of consecutive failed runs after which a passing check becomes `warning`. Default: never. */
-  readonly fallToWarning?: number;
-  /** The status until the first run has ended. The first result applies at once, regardless of `rise` and `fall`. */
-  readonly initialStatus: CheckStatus;
-  /** How long this check can stay critical before the service is deregistered. `undefined` means no limit. */
-  readonly deregisterCriticalAfterMs: number | undefined;
-}
 
 /** TLS settings of a check. Certificates and keys are PEM strings. */
 export interface CheckTls {

@@ -4,7 +4,8 @@ import { createActor, fromPromise } from 'xstate';
 import type { ActorRefFrom, SnapshotFrom } from 'xstate';
 
 import { checkMachine, statusOfCheck } from '../machines/check-machine.ts';
-import type { CheckMachineInput, CheckOutcome, CheckRunInput } from '../machines/check-machine.ts';
+import type { CheckMachineInput } from '../machines/check-machine-input.ts';
+import type { CheckOutcome, CheckRunInput } from '../machines/check-machine.ts';
 import { isFrom } from '../model/check-kinds.ts';
 import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts';
 import { checkTimeMsMax, summaryOf } from './check-spec.ts';

@@ -4,12 +4,15 @@
  */
 
 import { assign, emit, fromPromise, raise, setup } from 'xstate';
-import type { SnapshotFrom } from 'xstate';
+import type { ActorLogic, AnyEventObject, SnapshotFrom } from 'xstate';
 
 import { judgeResult, reasonOf } from '../model/check-result.ts';
 import { seededRandom } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
+import { readCheckInput } from './check-machine-input.ts';
+import type { CheckMachineInput } from './check-machine-input.ts';
+import type { MachineInput } from './machine-input.ts';
 import { restored } from './restored.ts';
 
 /** Maximum delay of a check's timers, unless the machine's input sets `delayMsMax`. */
@@ -25,56 +28,14 @@ export interface CheckOutcome {
   readonly output: string;
 }
 
-/** The options of a check. Times are in milliseconds. */
-export interface CheckMachineInput {
-  /** Time from the start of one run to the start of the next. A slow run delays the next run. */
-  readonly intervalMs: number;
-  /** Maximum duration of a run. A longer run is aborted and counts as critical. */
-  readonly timeoutMs: number;
-  /** Random variation of the interval, as a fraction (0 to 1) of `intervalMs`. */
-  readonly jitter: number;
-  /** Number of consecutive good results (passing or warning) after which a critical check recovers. */
-  readonly rise: number;
-  /** Number of consecutive critical results after which a check becomes critical. */
-  readonly fall: number;
-  /**
-   * Number of consecutive critical results after which a passing check changes to `warning`. After `fall` such results,
-   * the check becomes critical. By default, there is no `warning` stage.
-   */
-  readonly fallToWarning?: number | undefined;
-  /**
-   * Maximum number of quick retries of a new check, at intervals of {@link checkRetryMs}. The quick retries stop as
-   * soon as the check's status is `passing` or `warning`. Default 0.
-   */
-  readonly startRuns?: number | undefined;
-  /** The status before the first result. The first result sets the status directly: `rise` and `fall` do not apply. */
-  readonly initialStatus: CheckStatus;
-  /** How long the check can stay `critical` before the machine ends in `expired`. `undefined` means no limit. */
-  readonly deregisterCriticalAfterMs: number | undefined;
-  /**
-   * Maximum time between two `report` events of a TTL check. After this time, a critical result is recorded.
-   * `undefined` for a check that runs by itself.
-   */
-  readonly ttlMs: number | undefined;
-  /** How long to wait for the first report: the part of the TTL that remains at the start. Default `ttlMs`. */
-  readonly ttlLeftMs?: number | undefined;
-  /** Maximum timer delay. The value must not exceed the limit of the XState clock. Default {@link checkDelayMsMax}. */
-  readonly delayMsMax?: number | undefined;
-  /**
-   * The last status of an earlier check. Set this field to resume that check. In a resumed check, `rise` and `fall`
-   * also apply to the first result.
-   */
-  readonly resumed: CheckStatus | undefined;
-  /** The seed of the jitter; the same seed gives the same intervals. */
-  readonly seed: number;
-  /** Any value that identifies what to check. The machine passes it to the actors named `turn` and `run`. */
-  readonly subject?: unknown;
-}
-
 /** The input of the actors `turn` and `run`. `turn` waits for permission to start. `run` performs the check. */
 export interface CheckRunInput {
   readonly subject: unknown;
 }
+
+/** The logic of the actors `turn` and `run`. `run` may return whatever a check function may. */
+// oxlint-disable-next-line typescript/no-explicit-any -- XState's snapshots are invariant, so no union admits each output
+export interface CheckRunLogic extends ActorLogic<any, AnyEventObject, CheckRunInput> {}
 
 /** The settings of a check, and what `checkMachine` remembers of its results. */
 export interface CheckMachineContext extends CheckMachineInput {
@@ -106,18 +67,19 @@ const types = {} as {
   context: CheckMachineContext;
   events: CheckMachineEvent;
   emitted: CheckVerdictEvent;
-  input: CheckMachineInput;
+  input: MachineInput<CheckMachineInput>;
 };
+
+const turn: CheckRunLogic = fromPromise(() => Promise.resolve());
+const run: CheckRunLogic = fromPromise(() => Promise.reject(new Error('the check has no run')));
 
 const configured = setup({
   types,
   actors: {
     /** Resolves when a run may start. Provide this actor to limit how many checks run at once. */
-    turn: fromPromise<void, CheckRunInput>(() => Promise.resolve()),
+    turn,
     /** Runs the check once. The actor's signal is aborted after `timeoutMs`. A rejection counts as critical. */
-    run: fromPromise<CheckOutcome, CheckRunInput>(() =>
-      Promise.reject(new Error('the check has no run')),
-    ),
+    run,
     /** Each state with timers invokes this actor, and enters itself again to restart them after a restore. */
     restored,
   },
@@ -327,7 +289,7 @@ export const checkMachine = configured.createMachine({
   id: 'check',
   initial: 'watching',
   context: ({ input }) => ({
-    ...input,
+    ...readCheckInput(input),
     results: 0,
     goodInRow: 0,
     badInRow: 0,

@@ -1,12 +1,28 @@
 /** An XState machine that mirrors one member of a running node. Users can invoke or spawn it in their machines. */
 
-import { assign, enqueueActions, fromCallback, raise, setup } from 'xstate';
+import { assign, enqueueActions, fromCallback, setup } from 'xstate';
+import type {
+  ActorRefFromLogic,
+  CallbackActorLogic,
+  MetaObject,
+  NonReducibleUnknown,
+  StateMachine,
+} from 'xstate';
+import { isObject } from '../model/is-object.ts';
 import type { Member } from '../model/member.ts';
+import { string } from '../model/option-table.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
+import { checkNode } from './followed-node.ts';
 import type { FollowedNode } from './followed-node.ts';
 import { restored, withRestoredContext } from './restored.ts';
+import type { RestoredLogic } from './restored.ts';
 import { storedMember } from './stored-member.ts';
+
+/** The input of `followMember(node)`. The actor keeps it in its context. */
+export interface FollowedMemberInput {
+  readonly name: string;
+}
 
 /** The context of the actor that `followMember` returns. */
 export interface FollowedMemberContext {
@@ -29,6 +45,42 @@ export interface FollowedMemberEmitted extends StatusChange {
   readonly type: LifecycleState;
 }
 
+/** The machine that `followMember` returns. */
+export type FollowedMemberLogic<
+  Context extends FollowedMemberContext = FollowedMemberContext,
+  Input = NonReducibleUnknown,
+> = StateMachine<
+  Context,
+  FollowedMemberEvent,
+  Record<
+    string,
+    | ActorRefFromLogic<CallbackActorLogic<FollowedMemberEvent, Member | undefined>>
+    | ActorRefFromLogic<RestoredLogic>
+    | undefined
+  >,
+  | {
+      src: 'news';
+      logic: CallbackActorLogic<FollowedMemberEvent, Member | undefined>;
+      id: string | undefined;
+    }
+  | { src: 'restored'; logic: RestoredLogic; id: string | undefined },
+  | {
+      [State in LifecycleState]: { type: `on${Capitalize<State>}`; params: unknown };
+    }[LifecycleState]
+  | { type: 'enterNone'; params: unknown }
+  | { type: 'remember'; params: unknown }
+  | { type: 'tell'; params: unknown },
+  { type: 'becomes'; params: LifecycleState } | { type: 'is'; params: LifecycleState },
+  never,
+  LifecycleState | 'closed',
+  string,
+  Input,
+  NonReducibleUnknown,
+  FollowedMemberEmitted,
+  MetaObject,
+  { id: 'member'; states: Readonly<Record<LifecycleState | 'closed', {}>> }
+>;
+
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as {
   context: FollowedMemberContext;
@@ -42,7 +94,7 @@ const entered = (): void => {};
 const configured = setup({
   types,
   actors: {
-    /** Forwards the local node's events about the followed member. The input is the member's last known record. */
+    /** Forwards the local node's events about the followed member. */
     news: fromCallback<FollowedMemberEvent, Member | undefined>(() => {}),
     restored,
   },
@@ -70,6 +122,13 @@ const configured = setup({
 });
 
 /**
+ * Returns an XState machine that follows the member whose name is in its input. Spawn it by its key in `actors`, so that
+ * XState can persist it. In all else, it is like the form with a name.
+ */
+export function followMember(
+  node: FollowedNode,
+): FollowedMemberLogic<FollowedMemberContext & FollowedMemberInput, FollowedMemberInput>;
+/**
  * Returns an XState machine that follows a member of a running node. The machine's state is the member's current
  * status, or `none` if there is no such member. The context holds the member and the last change, with its cause. Each
  * change is also emitted as an event that is named after the new state.
@@ -86,22 +145,15 @@ const configured = setup({
  * member.start();
  * ```
  */
-export function followMember(node: FollowedNode, name: string) {
+export function followMember(node: FollowedNode, name: string): FollowedMemberLogic;
+export function followMember(node: FollowedNode, name?: string): unknown {
   const machine = configured
     .createMachine({
       id: 'member',
       initial: 'none',
-      context: () => ({ member: node.members.get(name), change: undefined }),
-      invoke: [
-        { src: 'news', input: ({ context }) => context.member },
-        // A restored `news` compares with the member of its first start, not with the one in the snapshot.
-        {
-          src: 'restored',
-          onDone: {
-            actions: raise(() => ({ type: 'found' as const, member: node.members.get(name) })),
-          },
-        },
-      ],
+      context: ({ input }) => firstContext(node, name, input),
+      // Releases up to 0.8.0 need this input and `restored` in a snapshot that they restore.
+      invoke: [{ src: 'news', input: ({ context }) => context.member }, { src: 'restored' }],
       on: {
         changed: [
           { guard: becomes('none'), target: '.none', actions: ['remember', 'tell'] },
@@ -150,10 +202,25 @@ export function followMember(node: FollowedNode, name: string) {
       },
     })
     .provide({ actors: { news: newsOf(node, name) } });
-  return withRestoredContext(machine, ({ member, change }) => ({
+  return withRestoredContext(machine, ({ member, change, ...input }) => ({
+    ...input,
     member: member && storedMember(member),
     change: change && { ...change, member: storedMember(change.member) },
   }));
+}
+
+/** @throws FolkmootError `ERR_OPTION`. */
+function firstContext(
+  node: FollowedNode,
+  fixedName: string | undefined,
+  input: unknown,
+): FollowedMemberContext & Partial<FollowedMemberInput> {
+  checkNode(node);
+  const parse = string("Give a member's name, either to followMember or as the input { name }.");
+  if (fixedName !== undefined)
+    return { member: node.members.get(parse('name', fixedName)), change: undefined };
+  const name = parse('input.name', isObject(input) ? input['name'] : undefined);
+  return { name, member: node.members.get(name), change: undefined };
 }
 
 function is(state: LifecycleState) {
@@ -187,11 +254,15 @@ function remembered(
   }
 }
 
-function newsOf(node: FollowedNode, name: string) {
-  return fromCallback<FollowedMemberEvent, Member | undefined>(({ input: before, sendBack }) => {
+function newsOf(node: FollowedNode, fixedName: string | undefined) {
+  return fromCallback<FollowedMemberEvent, Member | undefined>(({ self, sendBack }) => {
+    // After a restore, this actor's input is still that of its first start. The follower's context is current.
+    const context: FollowedMemberContext & FollowedMemberInput =
+      self._parent?.getSnapshot().context;
+    const name = fixedName ?? context.name;
     const report = (event: FollowedMemberEvent): void => sendBack(event);
     const member = node.members.get(name);
-    if (member !== before) report({ type: 'found', member });
+    if (member !== context.member) report({ type: 'found', member });
     const changes = node.status$.subscribe({
       next: (change) => {
         if (change.member.name === name) report({ type: 'changed', change });

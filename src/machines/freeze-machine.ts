@@ -16,6 +16,9 @@
  */
 
 import { assign, setup } from 'xstate';
+import { freezeDefaults } from '../model/machine-defaults.ts';
+import { amount, readInput, share, warnOfMissingNumbers } from './machine-input.ts';
+import type { MachineInput } from './machine-input.ts';
 
 /** The states of `freezeMachine`. */
 export type FreezeState = 'steady' | 'frozen';
@@ -81,7 +84,7 @@ export const freezeMembersMin = 3;
 const types = {} as {
   context: FreezeContext;
   events: FreezeEvent;
-  input: FreezeOptions;
+  input: MachineInput<FreezeOptions>;
 };
 
 /**
@@ -126,7 +129,11 @@ export const freezeMachine = setup({
   id: 'freeze',
   initial: 'steady',
   context: ({ input }) => ({
-    ...input,
+    ...readInput(input, freezeDefaults, {
+      freezeShare: share,
+      freezeWindowMs: amount,
+      freezeMsMax: amount,
+    }),
     reason: undefined,
     since: 0,
     lastAt: 0,
@@ -150,6 +157,14 @@ export const freezeMachine = setup({
       },
     },
   },
+});
+
+warnOfMissingNumbers(freezeMachine, {
+  failed: ['at', 'failed', 'members'],
+  returned: ['failed'],
+  suspected: ['at'],
+  paused: ['at'],
+  'time-passed': ['at'],
 });
 
 /** The time at which the current freeze ends, if no further event occurs. */

@@ -4,11 +4,12 @@ export { checkDelayMsMax, checkMachine, statusOfCheck } from './check-machine.ts
 export type {
   CheckMachineContext,
   CheckMachineEvent,
-  CheckMachineInput,
   CheckOutcome,
   CheckRunInput,
+  CheckRunLogic,
   CheckVerdictEvent,
 } from './check-machine.ts';
+export type { CheckMachineInput } from './check-machine-input.ts';
 export { compile } from './compile.ts';
 export type { FactOf, Step, StepTable, TableOf } from './compile.ts';
 export { followMember } from './follow-member.ts';
@@ -16,6 +17,8 @@ export type {
   FollowedMemberContext,
   FollowedMemberEmitted,
   FollowedMemberEvent,
+  FollowedMemberInput,
+  FollowedMemberLogic,
 } from './follow-member.ts';
 export { followMembers } from './follow-members.ts';
 export type {
@@ -42,6 +45,7 @@ export type {
   LocalNodeEvent,
   LocalNodeState,
 } from './local-machine.ts';
+export type { MachineInput } from './machine-input.ts';
 export { memberMachine } from './member-machine.ts';
 export type { MemberMachineContext, MemberMachineEvent } from './member-machine.ts';
 export { heardBySerf, isReachable, reachablePairs, statusOf } from './member-product.ts';

@@ -10,6 +10,7 @@ import {
   bufferedIntentOf,
 } from './lifecycle-memory.ts';
 import type { LifecycleContext, LifecycleEvent } from './lifecycle-memory.ts';
+import { warnOfMissingNumbers } from './machine-input.ts';
 import { isLatestIntent, isNewerIntent } from './order.ts';
 import { memberTable } from './tables.ts';
 
@@ -333,4 +334,13 @@ export const lifecycleMachine = setup({
       },
     },
   },
+});
+
+warnOfMissingNumbers(lifecycleMachine, {
+  alive: ['incarnation'],
+  suspect: ['incarnation'],
+  dead: ['incarnation'],
+  'suspicion-expired': ['incarnation'],
+  'join-intent': ['time'],
+  'leave-intent': ['time'],
 });

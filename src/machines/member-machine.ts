@@ -3,6 +3,7 @@
 import { assign, setup } from 'xstate';
 import type { MemberFactKind } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
+import { warnOfMissingNumbers } from './machine-input.ts';
 import { isNewerIntent } from './order.ts';
 
 /** The context of `memberMachine`: the Lamport time of the last accepted join or leave intent, or 0 if none. */
@@ -132,6 +133,12 @@ export const memberMachine = setup({
       },
     },
   },
+});
+
+warnOfMissingNumbers(memberMachine, {
+  'node-joined': ['intentTime'],
+  'join-intent': ['time'],
+  'leave-intent': ['time'],
 });
 
 function statusTimeAfter(context: MemberMachineContext, event: MemberMachineEvent): LamportTime {

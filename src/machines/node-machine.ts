@@ -2,6 +2,7 @@
 
 import { and, assign, setup } from 'xstate';
 import type { NodeFactKind } from '../model/fact.ts';
+import { warnOfMissingNumbers } from './machine-input.ts';
 import { isNewerIncarnation } from './order.ts';
 
 /** The context of `nodeMachine`: the incarnation of the last accepted message, or 0 if there was none. */
@@ -148,4 +149,11 @@ export const nodeMachine = setup({
       },
     },
   },
+});
+
+warnOfMissingNumbers(nodeMachine, {
+  alive: ['incarnation'],
+  suspect: ['incarnation'],
+  dead: ['incarnation'],
+  'suspicion-expired': ['incarnation'],
 });

@@ -2,6 +2,9 @@
 
 import { assign, setup } from 'xstate';
 import { backOffMs } from '../model/back-off.ts';
+import { supervisionDefaults } from '../model/machine-defaults.ts';
+import { amount, readInput, warnOfMissingNumbers } from './machine-input.ts';
+import type { MachineInput } from './machine-input.ts';
 
 /** The states of `supervisionMachine`. */
 export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-up' | 'stopped';
@@ -44,7 +47,7 @@ export type SupervisionEvent =
 const types = {} as {
   context: SupervisionContext;
   events: SupervisionEvent;
-  input: SupervisionOptions;
+  input: MachineInput<SupervisionOptions>;
 };
 
 /**
@@ -71,7 +74,18 @@ export const supervisionMachine = setup({
 }).createMachine({
   id: 'supervision',
   initial: 'starting',
-  context: ({ input }) => ({ ...input, restarts: 0, lostAt: [], backoffMs: 0, reason: '' }),
+  context: ({ input }) => ({
+    ...readInput(input, supervisionDefaults, {
+      restartsMax: amount,
+      windowMs: amount,
+      backoffMsMin: amount,
+      backoffMsMax: amount,
+    }),
+    restarts: 0,
+    lostAt: [],
+    backoffMs: 0,
+    reason: '',
+  }),
   on: { stop: '.stopped' },
   states: {
     starting: {
@@ -99,6 +113,8 @@ export const supervisionMachine = setup({
     stopped: { type: 'final' },
   },
 });
+
+warnOfMissingNumbers(supervisionMachine, { lost: ['at'] });
 
 function lossesAfter(context: SupervisionContext, at: number): readonly number[] {
   const recent = context.lostAt.filter((lostAt) => at - lostAt < context.windowMs);

@@ -7,7 +7,7 @@
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from './serving/readiness.ts';
 export { stopOnSignals } from '../node/stop-on-signals.ts';
-export { checkDefaults } from './options/check-input.ts';
+export { checkDefaults } from '../model/machine-defaults.ts';
 export { createRegistry } from './create-registry.ts';
 export { defineService } from './define-service.ts';
 export { dualRegistry } from './dual-registry.ts';
@@ -17,7 +17,8 @@ export { registryDefaults } from './options/registry-options.ts';
 
 export type { CatalogueLimits } from '../catalogue/settings.ts';
 export type { CatalogueStats } from '../catalogue/view.ts';
-export type { CheckTiming, CheckTls } from '../checks/check-spec.ts';
+export type { CheckTiming } from '../model/machine-defaults.ts';
+export type { CheckTls } from '../checks/check-spec.ts';
 export type {
   CheckOutput,
   CheckStatus,

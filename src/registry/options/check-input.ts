@@ -1,6 +1,6 @@
 /** The user-facing options of health checks, and their defaults. Times are in milliseconds. */
 
-import type { CheckTiming, CheckTls } from '../../checks/check-spec.ts';
+import type { CheckTls } from '../../checks/check-spec.ts';
 import type { CheckResult } from '../../model/check-result.ts';
 import type { CheckStatus } from '../../model/service.ts';
 
@@ -101,20 +101,6 @@ export type CheckInput = CheckOptions &
     /** Measures the main thread's event-loop delay. `true` means `{ warningMs: 500, criticalMs: 2_000 }`. */
     | { readonly eventLoop: true | { readonly warningMs?: number; readonly criticalMs?: number } }
   );
-
-/** The default options of health checks. TTL, alias and event-loop checks override some of them. */
-export const checkDefaults: CheckTiming = Object.freeze({
-  intervalMs: 10_000,
-  timeoutMs: 5_000,
-  jitter: 0.1,
-  rise: 2,
-  fall: 3,
-  initialStatus: 'critical',
-  deregisterCriticalAfterMs: undefined,
-});
-
-/** The defaults of TTL and alias checks. A single report, or a single expired TTL, is enough to change the status. */
-export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
 export const eventLoopDefaults = Object.freeze({
   intervalMs: 1_000,

@@ -1,11 +1,13 @@
 /** Parses the user's options for health checks, and fills in the defaults. */
 
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
-import type { CheckProbe, CheckSpec, CheckTiming } from '../../checks/check-spec.ts';
+import type { CheckProbe, CheckSpec } from '../../checks/check-spec.ts';
 import { checkKinds, isFrom } from '../../model/check-kinds.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { CheckResult } from '../../model/check-result.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
+import { checkDefaults, ttlDefaults } from '../../model/machine-defaults.ts';
+import type { CheckTiming } from '../../model/machine-defaults.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
 import {
@@ -22,7 +24,7 @@ import { timerMsMax } from '../../model/timer.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { shownValue } from '../../system/secrets.ts';
 import { limits } from '../../wire/limits.ts';
-import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts';
+import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput, CheckOptions } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';

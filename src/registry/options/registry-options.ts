@@ -6,6 +6,7 @@ import type { CatalogueLimits, NarrowLimits } from '../../catalogue/settings.ts'
 import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { FreezeOptions } from '../../machines/freeze-machine.ts';
 import { isObject } from '../../model/is-object.ts';
+import { freezeDefaults } from '../../model/machine-defaults.ts';
 import { optionError } from '../../model/option-error.ts';
 import { duration, integer, parseOptions, readOptions, shareOf } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
@@ -164,9 +165,9 @@ export const registryOptions = {
   },
   limits: { initial: {}, parse: parseLimits },
   minHealthy: { initial: {}, parse: parseMinHealthy },
-  freezeShare: { initial: 0.3, parse: shareOf('the members') },
-  freezeWindowMs: duration(10_000, freezeRange),
-  freezeMsMax: duration(60_000, freezeRange),
+  freezeShare: { initial: freezeDefaults.freezeShare, parse: shareOf('the members') },
+  freezeWindowMs: duration(freezeDefaults.freezeWindowMs, freezeRange),
+  freezeMsMax: duration(freezeDefaults.freezeMsMax, freezeRange),
 } as const satisfies OptionTable<RegistryOptions>;
 
 /** The defaults of a registry's options. docs/operations/LIMITS.md lists the defaults of the limits. */
@@ -175,9 +176,7 @@ export const registryDefaults: Required<Omit<RegistryOptions, 'limits' | 'minHea
 } = Object.freeze({
   zone: registryOptions.zone.initial,
   limits: Object.freeze(readOptions(registryLimitOptions, {})),
-  freezeShare: registryOptions.freezeShare.initial,
-  freezeWindowMs: registryOptions.freezeWindowMs.initial,
-  freezeMsMax: registryOptions.freezeMsMax.initial,
+  ...freezeDefaults,
 });
 
 /** @throws FolkmootError `ERR_OPTION`. */

@@ -37,14 +37,6 @@ import type { SlicedJob } from '../../system/sliced-queue.ts';
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
 
-/** The default limits and delays for restarting an engine after a crash. */
-export const supervisionDefaults: SupervisionOptions = {
-  restartsMax: 5,
-  windowMs: 60_000,
-  backoffMsMin: 50,
-  backoffMsMax: 5_000,
-};
-
 /** Maximum time for an engine to start. After that, the engine is treated as crashed. */
 export const startTimeoutMs = 30_000;
 
@@ -102,9 +94,7 @@ export class SupervisedRuntime implements Runtime {
     this.started = new Promise((resolve, reject) => {
       this.#settleStart = { resolve, reject };
     });
-    this.#actor = createActor(supervisionMachine, {
-      input: { ...supervisionDefaults, ...options.supervision },
-    });
+    this.#actor = createActor(supervisionMachine, { input: options.supervision });
     this.#actor.subscribe(({ value }) => this.#entered(value));
     this.#actor.start();
     this.#launch();

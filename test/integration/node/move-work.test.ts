@@ -33,7 +33,7 @@ describe('the example of a machine that follows a member', () => {
   it('has the machine that the document shows', () => {
     const read = (file: string | URL): string => readFileSync(file, 'utf8').replaceAll(/^ +/gm, '');
     const document = read(new URL('../../../docs/reference/MACHINES.md', import.meta.url));
-    const [, shown = 'no example'] = document.split(/```(?:js\n)?/);
+    const [, shown = 'no example'] = /```js\n(.*?)```/s.exec(document) ?? [];
     expect(read(path)).toContain(shown);
   });
 });

@@ -66,7 +66,7 @@ it('a project exports each machine with its own actions, as a child, and as an a
     name.endsWith('Machine'),
   );
   expect(machines).toContain('checkMachine');
-  const uses = [...machines, "followMember(node, 'b')"].map(
+  const uses = [...machines, "followMember(node, 'b')", 'followMember(node)'].map(
     (machine, index) => `
       export const own${index} = all.${machine}.provide({});
       export const parent${index} = setup({ actors: { child: own${index} } }).createMachine({});
@@ -75,7 +75,8 @@ it('a project exports each machine with its own actions, as a child, and as an a
   const head = `
     import { createActor, setup } from 'xstate';
     import * as all from 'folkmoot/machines';
-    declare const node: all.FollowedNode;`;
+    declare const node: all.FollowedNode;
+    export const cluster = setup({ actors: { child: all.followMembers(node) } }).createMachine({});`;
   expect(compile(head + uses.join(''))).toEqual(compiled);
 });
 

@@ -24,7 +24,8 @@ import {
   service,
 } from './consumers.ts';
 import type { Consumer, List } from './consumers.ts';
-import { StoredMachine } from './stored-machine.ts';
+import { storedMachines } from './stored-machine.ts';
+import type { StoredMachine } from './stored-machine.ts';
 import { subjects, witnesses } from './stories.ts';
 import type { Change, Ending, Restart, Step, Story, Subject, Witness } from './stories.ts';
 
@@ -193,9 +194,8 @@ class Telling {
     await cluster.call('watcher', async ({ consumers }, node) => {
       const observer = await createObserver({ address, logger: false });
       this.#observer = observer;
-      const [own, observed] = [node, observer].map((source) =>
-        subjects.map((name) => new StoredMachine(source, name)),
-      ) as [StoredMachine[], StoredMachine[]];
+      const own = storedMachines(node, subjects);
+      const observed = storedMachines(observer, subjects);
       this.#machines.push(...own, ...observed);
       consumers.push(...own, ...(await streamOverRpc(node)));
       this.#observing.push(

@@ -129,6 +129,18 @@ describe('a restored follower of a member', () => {
     for (const member of seen) expect(member).toMatchObject({ tags, meta });
   });
 
+  it('sees at its second restore that a member is forgotten, which it did not know at first', () => {
+    const [empty, view] = [new MemberView(), new MemberView()];
+    view.apply(arrival());
+    const options = { input: { name: 'web' } };
+    let actor = createActor(followMember(empty), options).start();
+    const states = [view, empty].map((node) => {
+      actor = createActor(followMember(node), { ...options, snapshot: stored(actor) }).start();
+      return actor.getSnapshot().value;
+    });
+    expect(states).toEqual(['alive', 'none']);
+  });
+
   it('forgets a change that did not lead to the current state', () => {
     const view = new MemberView();
     view.apply(arrival());

@@ -1,0 +1,73 @@
+/** The TypeScript programs of docs/reference/MACHINES.md compile and run with the oldest and the newest XState. */
+// @module-tag long
+
+import { spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { root } from './packaged-agent.ts';
+
+const page = readFileSync(join(root, 'docs/reference/MACHINES.md'), 'utf8');
+const programs = Array.from(page.matchAll(/^```ts\n(.*?)^```$/gms), ([, code = '']) => code);
+
+/** A project in which both the programs and Folkmoot import the package `xstate`. */
+function projectWith(xstate: string): string {
+  mkdirSync(join(root, '.cache'), { recursive: true });
+  const project = mkdtempSync(join(root, '.cache', 'machines-'));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  for (const name of ['dist', 'package.json'])
+    cpSync(join(root, name), join(project, 'node_modules/folkmoot', name), {
+      recursive: true,
+      dereference: true,
+    });
+  symlinkSync(join(root, 'node_modules', xstate), join(project, 'node_modules/xstate'));
+  cpSync(new URL('machines-story.mjs', import.meta.url), join(project, 'story.mjs'));
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(project, 'tsconfig.json'), '{ "extends": "../../tsconfig.base.json" }');
+  for (const [index, code] of programs.entries()) writeFileSync(join(project, `${index}.ts`), code);
+  return project;
+}
+
+function run(cwd: string, ...args: readonly string[]): string {
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd,
+    encoding: 'utf8',
+    timeout: 100_000,
+  });
+  expect(status, `${stdout}${stderr}`).toBe(0);
+  return stdout;
+}
+
+it('the programs have no casts', () => {
+  expect(programs).toHaveLength(2);
+  expect(programs.join('')).not.toMatch(/\b(?:as|any)\b|[\w\])]!|@ts-/);
+});
+
+it.each(['xstate-oldest', 'xstate'])(
+  'with %s, only the jobs of a lost member move, also after a restore',
+  (xstate) => {
+    const project = projectWith(xstate);
+    run(project, join(root, 'node_modules/typescript/bin/tsc'));
+    const seen = JSON.parse(run(project, 'story.mjs', './0.js', './1.js'));
+    let live = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+    let before: string[] = seen.start;
+    expect(before.toSorted()).toEqual(live);
+    for (const [step, lost] of Object.entries({ leave: 'n2', restore: 'n3', crash: 'n4' })) {
+      live = live.filter((name) => name !== lost);
+      const another = expect.toBeOneOf(live);
+      expect(seen[step], `after the ${step}`).toEqual(
+        before.map((name) => (name === lost ? another : name)),
+      );
+      before = seen[step];
+    }
+    expect(seen.alerts).toEqual(['n4']);
+  },
+);
