@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OwnerLog } from '../../../src/catalogue/owner-log.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import { limits } from '../../../src/wire/limits.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -131,3 +132,21 @@ describe('the log of an owner', () => {
     expect(since(log, 100)).toBeUndefined();
   });
 });
+
+// The encoder may add one entry, which warns the releases before 0.3.0.
+it.each([
+  { changes: limits.catalogueEntriesMax - 1, from: 4, entries: limits.catalogueEntriesMax - 1 },
+  { changes: limits.catalogueEntriesMax, from: 0, entries: 1_024 },
+])(
+  'a log returns its complete state only if the changes do not fit into a delta ($changes changes)',
+  ({ changes, from, entries }) => {
+    const log = owner();
+    change(log, 'a', null);
+    for (let index = 1; index < changes; index += 1) {
+      change(log, `s${index}`, 'up');
+      if (index > 1_024) change(log, `s${index}`, null);
+    }
+    expect(since(log, 4)?.from).toBe(from);
+    expect(since(log, 4)?.entries).toHaveLength(entries);
+  },
+);

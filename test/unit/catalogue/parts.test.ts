@@ -133,6 +133,23 @@ describe('pending pushes', () => {
     expect(pushes.inOrder().map(({ owner }) => owner)).toEqual(['b', 'a', 'c']);
   });
 
+  it.each([
+    { queued: 30, from: 31 },
+    { queued: 31, from: 32 },
+    { queued: 32, from: 32 },
+    { queued: 100, from: 32 },
+  ])(
+    'share one counter from the 32nd change on: after $queued changes, the next is sent from version $from',
+    ({ queued, from }) => {
+      const pushes = new PendingPushes();
+      for (let version = 1; version <= queued; version += 1) pushes.add('o', version);
+      pushes.sent('o', 2);
+      pushes.add('o', queued + 1);
+      pushes.sent('o', 2);
+      expect(pushes.get('o')?.from).toBe(from);
+    },
+  );
+
   it('track a limited number of changes separately, and still send each change often enough', () => {
     const pushes = new PendingPushes();
     for (let from = 1; from <= 100; from += 1) pushes.add('o', from);
