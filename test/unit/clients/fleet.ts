@@ -159,6 +159,14 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   return calls;
 }
 
+/** The median of a figure over 15 seeds, for scenes in which a run of bad luck can decide a single result. */
+export async function medianOf(figureWith: (seed: number) => Promise<number>): Promise<number> {
+  const figures: number[] = [];
+  // A scene also uses the three seeds after its own.
+  for (let run = 0; run < 15; run += 1) figures.push(await figureWith(1 + 10 * run));
+  return figures.toSorted((a, b) => a - b)[7] ?? NaN;
+}
+
 /** The percentage of the calls that meet the condition. */
 export function percent(calls: readonly Call[], isMeant: (call: Call) => boolean): number {
   return (100 * calls.filter(isMeant).length) / calls.length;

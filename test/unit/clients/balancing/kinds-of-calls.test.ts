@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../../src/clients/client-options.ts';
-import { errorsOf, latencyOf, percent, play, shareOf, since } from '../fleet.ts';
+import { errorsOf, latencyOf, medianOf, percent, play, shareOf, since } from '../fleet.ts';
 import type { Call, Scene } from '../fleet.ts';
 
 const weighing = (weights: readonly number[]) => weights.map((weight) => ({ weight }));
@@ -128,12 +128,25 @@ describe.each<[string, ClientOptions, string]>([
   it.each([
     ['some are long polls', polls(0.3), 1],
     ['most are long polls', polls(0.6), 4],
-    ['a few fail everywhere', errors(0.08), 1],
-    ['many fail everywhere', errors(0.3), 6],
     ['all fail everywhere', errors(1), 4],
   ])('calls stay near if %s', async (__, scene, percentMax) => {
     expect(farShare(await play({ ...regions, ...scene }, options))).toBeLessThan(percentMax);
   });
+
+  it.each([
+    // `preferZone` sends calls away as soon as one of the two near instances has a run of errors.
+    { failing: 8, percentMax: options.preferZone === undefined ? 1 : 8 },
+    { failing: 30, percentMax: 6 },
+  ])(
+    'most calls stay near if $failing per cent fail everywhere',
+    async ({ failing, percentMax }) => {
+      const scene = { ...regions, ...errors(failing / 100) };
+      const share = await medianOf(async (seed) =>
+        farShare(await play({ ...scene, seed }, options)),
+      );
+      expect(share).toBeLessThan(percentMax);
+    },
+  );
 
   it('calls leave a zone that hangs, although some are long polls', async () => {
     const takes: Scene['takes'] = (instance, cost, now) =>

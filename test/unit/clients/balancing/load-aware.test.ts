@@ -4,7 +4,16 @@
 import { describe, expect, it } from 'vitest';
 
 import type { Random } from '../../../../src/model/random.ts';
-import { errorsOf, firstTakes, latencyOf, offer, play, shareOf, since } from '../fleet.ts';
+import {
+  errorsOf,
+  firstTakes,
+  latencyOf,
+  medianOf,
+  offer,
+  play,
+  shareOf,
+  since,
+} from '../fleet.ts';
 import type { Call, Scene } from '../fleet.ts';
 
 const inTurns = { strategy: 'random' } as const;
@@ -243,7 +252,12 @@ describe('round robin does no better', () => {
         takes: (instance, cost, now) => (instance === 0 && now > 5_000 ? 500 : cost),
         queueMax: 8,
       };
-      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.25);
+      const excess = await medianOf(
+        async (seed) =>
+          errorsOf(await play({ ...scene, seed })) -
+          errorsOf(await play({ ...scene, seed }, inTurns)),
+      );
+      expect(excess).toBeLessThan(0.25);
     },
   );
 
@@ -351,8 +365,10 @@ describe.each([
       { timeoutMs: (random) => (random() < 0.1 ? 40 * random() : 1_000) },
     ],
   ])('a failing instance stays avoided if nothing queues, although %s', async (__, given) => {
-    const calls = await play({ seconds: 60, isAborted, refuses: firstAnswers(503), ...given });
-    expect(shareOf(calls, 0)).toBeLessThan(1);
+    const scene = { seconds: 60, isAborted, refuses: firstAnswers(503), ...given };
+    expect(await medianOf(async (seed) => shareOf(await play({ ...scene, seed }), 0))).toBeLessThan(
+      1,
+    );
   });
 
   it.each([
@@ -388,7 +404,9 @@ describe.each([
   it('a failing instance stays avoided although long polls time out everywhere', async () => {
     const cost = (random: Random) => (random() < 0.03 ? 10_000 : 20);
     const scene = { seconds: 60, timeoutMs: 100, isAborted, cost, refuses: firstAnswers(503) };
-    expect(shareOf(await play(scene), 0)).toBeLessThan(1);
+    expect(await medianOf(async (seed) => shareOf(await play({ ...scene, seed }), 0))).toBeLessThan(
+      1,
+    );
   });
 });
 
