@@ -150,7 +150,6 @@ describe('encryption', () => {
     expect(read(ring(1, 0))).not.toMatchObject({ reason: 'undecryptable' });
   });
 
-  // TestKeyring_EmptyRing, TestKeyring_PrimaryOnly, TestKeyring_GetPrimaryKey, TestKeyring_AddRemoveUse
   // Go: TestKeyring_PrimaryOnly, TestKeyring_AddRemoveUse
   it('uses a keyring whose primary key changes only on request, and cannot be removed', () => {
     const keyring = ring(1);

@@ -158,7 +158,6 @@ describe('a probe', () => {
     expect(node.member(target.node)?.status).toBe('alive');
   });
 
-  // TestMemberList_ProbeNode_FallbackTCP_Disabled, TestMemberList_ProbeNode_FallbackTCP_OldProtocol
   // Go: TestMemberList_ProbeNode_FallbackTCP_Disabled
   // Go: TestMemberList_ProbeNode_FallbackTCP_OldProtocol
   it.each([

@@ -37,7 +37,6 @@ function queueOf(texts: readonly string[], sizeMax = 100): BroadcastQueue {
 const four = [1, 2, 3, 4].map((number) => `${number}. this is a test.`);
 
 describe('the broadcast queue', () => {
-  // TestTransmitLimited_Queue, TestMemberlistBroadcast_Invalidates, TestMemberlistBroadcast_Message
   // Go: TestMemberlistBroadcast_Invalidates, TestMemberlistBroadcast_Message
   // Go: TestTransmitLimited_Queue
   it('replaces only a message with the same key, and returns the bytes that it was given', () => {

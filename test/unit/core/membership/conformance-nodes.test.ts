@@ -296,7 +296,6 @@ describe('gossip', () => {
 describe('the networks that are allowed', () => {
   const outside = Uint8Array.of(10, 0, 0, 1);
 
-  // TestMemberlist_JoinDifferentNetworksUniqueMask, TestMemberlist_JoinDifferentNetworksMultiMasks
   // Go: TestMemberlist_JoinDifferentNetworksUniqueMask
   it('decide which members are accepted, by gossip and by push/pull, whatever the sender accepts', () => {
     const strict = new Harness({ allowedCidrs: [['127.0.0.0', 24]] });

@@ -197,7 +197,7 @@ describe('an internal query', () => {
     list: () => Array.from({ length: count }, () => key),
   });
 
-  // TestSerfQueries_keyListResponseWithCorrectSize, with the primary key that every response names
+  // Every response also names the primary key.
   // Go: TestSerfQueries_keyListResponseWithCorrectSize
   it.each([
     { installed: 0, listed: 0 },
