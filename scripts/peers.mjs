@@ -45,10 +45,11 @@ const services = [
 ];
 
 /**
- * Gets what `npm test` needs, and with `isLong` also what `npm run test:long` needs. Returns for each peer
- * `{ id, status: 'ready' | 'same' | 'unavailable', … }`, with a reason if it is not ready.
+ * Gets what `npm test` needs, and with `isLong` also what `npm run test:long` needs. Builds the releases in
+ * `versions`, by default all. Returns for each peer `{ id, status: 'ready' | 'same' | 'unavailable', … }`, with a reason
+ * if it is not ready.
  */
-export function ensurePeers({ isLong }) {
+export function ensurePeers({ isLong, versions }) {
   mkdirSync(cache, { recursive: true });
   const missing = missingSystemPackages(isLong);
   const debian = debianPeer();
@@ -56,7 +57,8 @@ export function ensurePeers({ isLong }) {
     debian,
     namespaces(),
     ...servers({ isLong }),
-    ...(isLong ? [newerPeer(debian), ...releasedPeers()] : []),
+    ...(isLong ? [newerPeer(debian)] : []),
+    ...releasedPeers(versions),
   ];
   const kept = earlierRecords().filter(({ id }) => !records.some((record) => record.id === id));
   writeFileSync(recordFile, `${JSON.stringify([...records, ...kept], undefined, 2)}\n`);

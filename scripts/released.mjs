@@ -1,6 +1,6 @@
 /**
  * Builds the released versions from the git history, for tests that run them beside the current version. Each is built
- * once, in `.cache/<id>`.
+ * once, in `.cache/<version>`.
  */
 
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,16 +13,18 @@ const commits = JSON.parse(readIfThere(join(root, 'test/released/commits.json'))
 /** What a build and the tests need of a release, beside the files in its root. */
 const folders = ['src', 'scripts', 'ui', 'packaging'];
 
-/** Returns `{ id, status, … }` for each released version, in the same form as for the tests' other peers. */
-export function releasedPeers() {
-  return Object.entries(commits).map(([id, commit]) => releasedPeer(id, commit));
+/** Returns `{ id, status, … }` for each of these releases, in the same form as for the tests' other peers. */
+export function releasedPeers(versions = Object.keys(commits)) {
+  return Object.entries(commits)
+    .filter(([id]) => versions.includes(id))
+    .map(([id, commit]) => releasedPeer(id, commit));
 }
 
 function releasedPeer(id, commit) {
   const directory = join(root, '.cache', id);
   const stamp = join(directory, 'commit');
   const stampText = [commit, ...folders].join(' ');
-  const peer = { id, version: commit, binary: join(directory, 'dist/agent/main.js') };
+  const peer = { id, binary: join(directory, 'dist/agent/main.js') };
   if (readIfThere(stamp) === stampText) {
     return { ...peer, status: 'ready' };
   }

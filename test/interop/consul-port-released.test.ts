@@ -25,11 +25,11 @@ async function load(root: string, entry: string): Promise<Exports> {
 }
 
 // 0.1.0 has no port, and that of 0.2.0 wakes no list for an instance: the periodic read finds the change there.
-for (const { root, commit, isReady } of releases.slice(2).map(releaseOf)) {
+for (const { root, version, isReady } of releases.slice(2).map(releaseOf)) {
   it.skipIf(!isReady).each([
     ['port', root, present],
     ['reader', present, root],
-  ])(`many named services are followed with the %s of ${commit}`, async (_, ofPort, ofReader) => {
+  ])(`many named services are followed with the %s of ${version}`, async (_, ofPort, ofReader) => {
     const options = { bind: '127.0.0.1:0', runtime: 'inline', logger: false } as const;
     await using node = await (await load(ofPort, '.')).createNode(options);
     const port = await load(ofPort, './consul-http');

@@ -11,14 +11,15 @@ import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
 import { CheckedLoad, LogServers, withPatientStop } from '../support/partitioned-log.ts';
-import { commits, peerRecords } from '../support/peer-records.ts';
+import { commits } from '../support/peer-records.ts';
+import { releaseOf } from '../support/releases.ts';
 
-const release = peerRecords.find(({ id }) => id === '0.5.0');
+const release = releaseOf('0.5.0');
 
 /** Returns the path of the program. */
 function installRelease(folder: string): string {
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
-  symlinkSync(join(release?.binary ?? '', '../../..'), join(folder, 'node_modules', 'folkmoot'));
+  symlinkSync(release.root, join(folder, 'node_modules', 'folkmoot'));
   const input = execFileSync('git', ['archive', commits['0.5.0']!, 'examples']);
   execFileSync('tar', ['-x', '-C', folder], { input });
   const program = join(folder, 'examples', 'partitioned-log.mjs');
@@ -26,7 +27,7 @@ function installRelease(folder: string): string {
   return program;
 }
 
-it.skipIf(release?.status !== 'ready')(
+it.skipIf(!release.isReady)(
   'no read misses a confirmed record during a rolling upgrade under writes',
   async () => {
     await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
 import { Crew } from '../support/crew.ts';
-import { peerRecords } from '../support/peer-records.ts';
+import { importFrom, releaseOf } from '../support/releases.ts';
 import type { World } from '../support/registry-contract.ts';
 import { consulWorld, zooKeeperWorld } from '../support/server-worlds.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -75,11 +75,9 @@ describe('partitions', () => {
     await expectHeldBy(observer.registry.partitions?.('log', layout) as Partitions, 'a');
   });
 
-  const releases = ['0.1.0', '0.2.0'];
-  const isBuilt = (id: string) =>
-    peerRecords.some((one) => one.id === id && one.status === 'ready');
+  const releases = ['0.1.0', '0.2.0'] as const;
 
-  it.skipIf(!releases.every(isBuilt))(
+  it.skipIf(!releases.every((version) => releaseOf(version).isReady))(
     'are known unchanged to nodes of 0.1.0 and 0.2.0',
     async () => {
       await using crew = new Crew();
@@ -88,8 +86,7 @@ describe('partitions', () => {
       await own(registry, 1, 2_048);
       await expectHeldBy(registry.partitions('log', { count: 2_048 }), 'a');
       for (const name of releases) {
-        const load = (path: string) =>
-          import(new URL(`../../.cache/${name}/dist/${path}`, import.meta.url).href);
+        const load = (path: string) => importFrom(name, path);
         const old = { ...(await load('index.js')), ...(await load('registry/index.js')) } as {
           createNode: typeof createNode;
           createRegistry: typeof createRegistry;

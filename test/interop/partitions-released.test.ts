@@ -1,9 +1,6 @@
 /** Partitions beside 0.4.0: both releases share a service, and the property of the log finds what 0.4.0 loses. */
 // @module-tag long
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry, partitionStatusOf } from 'folkmoot/registry';
 import type { OwnOptions } from 'folkmoot/registry';
@@ -14,20 +11,17 @@ import { logStories } from '../property/registry/log-faults.ts';
 import { tellLogStory } from '../property/registry/log-story.ts';
 import type { StoryOptions } from '../property/registry/log-story.ts';
 import { Crew } from '../support/crew.ts';
-import { peerRecords } from '../support/peer-records.ts';
+import { importFrom, releaseOf } from '../support/releases.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-const release = peerRecords.find(({ id }) => id === '0.4.0');
 const current = { createNode, createRegistry };
 
 async function load<T>(...paths: string[]): Promise<T> {
-  const modules = paths.map(
-    (path) => import(pathToFileURL(join(release?.binary ?? '', '../..', path)).href),
-  );
+  const modules = paths.map((path) => importFrom('0.4.0', path));
   return Object.assign({}, ...(await Promise.all(modules))) as T;
 }
 
-describe.skipIf(release?.status !== 'ready')('0.4.0', () => {
+describe.skipIf(!releaseOf('0.4.0').isReady)('0.4.0', () => {
   it('shares the partitions of a service with this release, and hands over in both directions', async () => {
     await using crew = new Crew();
     const old = await load<typeof current>('index.js', 'registry/index.js');

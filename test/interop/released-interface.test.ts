@@ -32,9 +32,9 @@ const without = (all: readonly string[], kept: readonly string[]) =>
   all.filter((one) => !kept.includes(one));
 
 for (const id of releases) {
-  const { root: old, commit, isReady } = releaseOf(id);
+  const { root: old, version, isReady } = releaseOf(id);
 
-  describe.skipIf(!isReady)(`of the release ${commit}`, { concurrent: true }, () => {
+  describe.skipIf(!isReady)(`of the release ${version}`, { concurrent: true }, () => {
     it('every export is there, and of the same kind', async () => {
       const kinds = async (root: string, subpath: string) =>
         Object.entries(await load(root, entriesOf(root)[subpath]?.default ?? '')).map(

@@ -127,9 +127,9 @@ async function pathsOf(call: Call, group: readonly string[] = []): Promise<(read
 const currentRefusals = new Map<string, string | undefined>();
 
 for (const id of releases) {
-  const { root, commit, isReady } = releaseOf(id);
+  const { root, version, isReady } = releaseOf(id);
 
-  describe.skipIf(!isReady)(`of the release ${commit}`, () => {
+  describe.skipIf(!isReady)(`of the release ${version}`, () => {
     it('every option still takes each value that it took', async () => {
       await using before = await callsOf(root);
       await using now = await callsOf(present);

@@ -26,8 +26,8 @@ it.runIf(earlier.every(({ isReady }) => isReady))(
     await symlink(join(present, 'node_modules'), join(folder.path, 'node_modules'));
     const packed = await unpacked(folder.path);
     const roots = [packed];
-    for (const { root, commit } of earlier)
-      roots.push(await copied(root, join(folder.path, commit)));
+    for (const { root, version } of earlier)
+      roots.push(await copied(root, join(folder.path, version)));
 
     const ports: string[] = [];
     const start = async (root: string, block: number): Promise<Child> => {

@@ -16,7 +16,7 @@ const all = releases.map((id) => releaseOf(id));
 const latest = all.at(-1)!;
 
 describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
-  describe.each(all)('of the release $commit', ({ root }) => {
+  describe.each(all)('of the release $version', ({ root }) => {
     it('can still be built and read', async () => {
       const program = await programFor(root);
       expect(await breaksOf(program, root)).toEqual([]);

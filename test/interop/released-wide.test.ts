@@ -7,15 +7,14 @@ import type { Registry, ServiceInput } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../support/crew.ts';
-import { peerRecords } from '../support/peer-records.ts';
+import type { Release } from '../support/peer-records.ts';
+import { importFrom, releaseOf } from '../support/releases.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const present = { createNode, createRegistry };
-const folders = ['0.1.0', '0.2.0'];
 
-async function release(folder: string): Promise<typeof present> {
-  const load = (path: string) =>
-    import(new URL(`../../.cache/${folder}/dist/${path}`, import.meta.url).href);
+async function release(version: Release): Promise<typeof present> {
+  const load = (path: string) => importFrom(version, path);
   return { ...(await load('index.js')), ...(await load('registry/index.js')) };
 }
 
@@ -74,9 +73,7 @@ const wide: readonly ServiceInput[] = [
   },
 ];
 
-const isReady = folders.every((id) =>
-  peerRecords.some((one) => one.id === id && one.status === 'ready'),
-);
+const isReady = releaseOf('0.1.0').isReady && releaseOf('0.2.0').isReady;
 
 // Not concurrent: all nodes share this thread, and changing 1,024 services blocks it for longer than a join may take.
 describe.skipIf(!isReady)('a cluster of 0.1.0, 0.2.0 and this version', () => {

@@ -9,7 +9,7 @@ import { startGoAgent } from '../support/go-agent.ts';
 import type { GoAgent } from '../support/go-agent.ts';
 import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
-import { peerRecords } from '../support/peer-records.ts';
+import { releaseOf } from '../support/releases.ts';
 import type { Peer } from '../support/peer-records.ts';
 import { describeWithPeers } from '../support/peers.ts';
 import { freePort } from '../support/ports.ts';
@@ -27,10 +27,10 @@ interface Place {
   readonly snapshot: string;
 }
 
-const released = peerRecords.find(({ id, status }) => id === '0.1.0' && status === 'ready');
+const released = releaseOf('0.1.0');
 
 describeWithPeers('a cluster of Serf’s agents and of the released version', (peer) => {
-  it.skipIf(released === undefined)(
+  it.skipIf(!released.isReady)(
     'is upgraded one agent at a time, and taken back; each finds the others by its snapshot',
     async () => {
       using folder = temporaryFolder();
@@ -70,6 +70,6 @@ function startAs(
   const { snapshot, ...rest } = place;
   const options = { ...rest, config: { snapshot_path: snapshot, start_join: others } };
   if (version === 'serf') return startGoAgent({ ...options, profile: 'local' });
-  const script = version === 'released' ? released?.binary : undefined;
+  const script = version === 'released' ? join(released.root, 'dist/agent/main.js') : undefined;
   return startFolkmootAgent({ ...options, ...(script !== undefined && { script }) });
 }

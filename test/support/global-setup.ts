@@ -1,16 +1,29 @@
-/** Before the interop tests: the Go agents are there, and `dist` is what `src` says. */
+/** When Vitest is started directly: sets up the peers of the chosen interop files, and builds `dist`. */
 
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { TestProject } from 'vitest/node';
+
+import { releases } from './peer-records.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-export function setup(): void {
+export function setup({ vitest }: TestProject): void {
   // `scripts/test.mjs` has done this already.
   if (process.env['FOLKMOOT_TEST_REPORT'] !== undefined) return;
-  const run = (script: string): void => {
-    execFileSync(process.execPath, [script], { cwd: root, stdio: 'inherit' });
+  const run = (...command: string[]): void => {
+    execFileSync(process.execPath, command, { cwd: root, stdio: 'inherit' });
   };
-  run('scripts/setup.mjs');
+  const code = vitest.state.getPaths().map((path) => readFileSync(path, 'utf8'));
+  run('scripts/setup.mjs', ...setUpFlagsFor(code.join('\n')));
   run('scripts/build.mjs');
+}
+
+/** A test needs the releases that it names, or all if it imports their list. `longPeer` throws if one is missed. */
+export function setUpFlagsFor(code: string): string[] {
+  const usesAll = /^import \{[^}]*\breleases\b/m.test(code);
+  const used = releases.filter((version) => usesAll || code.includes(`'${version}'`));
+  const isLong = /serverProgram\(|support\/kubernetes\/|'newer'/.test(code);
+  return [...(isLong ? [] : ['--quick']), `--releases=${used.join()}`];
 }

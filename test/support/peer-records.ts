@@ -48,9 +48,17 @@ export const peerRecords: readonly PeerRecord[] = existsSync(recordFile)
   ? (JSON.parse(readFileSync(recordFile, 'utf8')) as PeerRecord[])
   : [];
 
+/** The record of a peer that `npm test` does without. Elsewhere, its tests are skipped only if its set-up has failed. */
+export function longPeer(id: Release | Server): PeerRecord | undefined {
+  const found = peerRecords.find((candidate) => candidate.id === id);
+  if (found === undefined && process.env['FOLKMOOT_TEST_QUICK'] !== 'true')
+    throw new Error(`This test needs ${id}, which is not set up. Run \`npm run setup\`.`);
+  return found;
+}
+
 /** The path of a server's program, or the reason why its tests are skipped. */
 export function serverProgram(id: Server): { binary: string } | { reason: string } {
-  const record = peerRecords.find((candidate) => candidate.id === id);
+  const record = longPeer(id);
   if (record?.status === 'ready' && record.binary !== undefined) return { binary: record.binary };
   return { reason: record?.reason ?? 'not set up' };
 }

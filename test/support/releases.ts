@@ -2,17 +2,22 @@
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
-import { peerRecords } from './peer-records.ts';
+import { longPeer } from './peer-records.ts';
 import type { Release } from './peer-records.ts';
 
 /** The root of the current version. */
 export const present = fileURLToPath(new URL('../..', import.meta.url));
 
-export function releaseOf(id: Release): { root: string; commit: string; isReady: boolean } {
-  const { binary = '', version = id, status } = peerRecords.find((one) => one.id === id) ?? {};
-  return { root: resolve(binary, '../../..'), commit: version, isReady: status === 'ready' };
+export function releaseOf(version: Release): { root: string; version: Release; isReady: boolean } {
+  const { binary = '', status } = longPeer(version) ?? {};
+  return { root: resolve(binary, '../../..'), version, isReady: status === 'ready' };
+}
+
+/** Imports a module from the `dist` of a release. */
+export function importFrom(version: Release, path: string) {
+  return import(pathToFileURL(join(releaseOf(version).root, 'dist', path)).href);
 }
 
 /** The subpaths that a build exports. */
