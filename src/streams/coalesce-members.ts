@@ -1,5 +1,6 @@
 /** Coalesces member events: reports the net effect of a burst on each member, and groups the events by kind. */
 
+import { capabilityKey } from '../catalogue/capability.ts';
 import { sameAddress } from '../model/address.ts';
 import { BoundedMap } from '../model/bounded-map.ts';
 import { sameTags } from '../model/member.ts';
@@ -24,6 +25,8 @@ interface Burst {
   /** The first failure or leave. It has the address that the subscriber knows. */
   readonly departure: Buffered | undefined;
   readonly last: Buffered;
+  /** Whether the member has set tags since its last event of another kind. */
+  readonly hasSetTags: boolean;
 }
 
 export class MemberCoalescer {
@@ -42,23 +45,26 @@ export class MemberCoalescer {
       const last = { kind, at, cause, member, previous: previous ?? member.tags };
       const burst = this.#bursts.get(member.name);
       const departure = burst?.departure ?? (isDeparture ? last : undefined);
-      this.#bursts.set(member.name, { first: burst?.first ?? last, departure, last });
+      const hasSetTags = kind === 'member-update' && (burst?.hasSetTags === true || setsTags(last));
+      this.#bursts.set(member.name, { first: burst?.first ?? last, departure, last, hasSetTags });
     }
     return true;
   }
 
   /**
    * Empties the buffer, and returns one combined event per kind. The kinds are in order of first appearance, except
-   * that a member's departure precedes its return or its removal.
+   * that a member's departure precedes its return or its removal, and its join precedes its update.
    */
   flush(): readonly MemberEvent[] {
     const effects = Array.from(this.#bursts, ([name, burst]) =>
       netEffect(burst, this.#emitted.get(name)),
     );
     this.#bursts.clear();
-    const departures = effects.flatMap((effect) => effect.slice(0, -1));
+    const earlier = effects
+      .flatMap((effect) => effect.slice(0, -1))
+      .sort((a, b) => Number(isPresentAfter(a.kind)) - Number(isPresentAfter(b.kind)));
     const groups = new Map<MemberEventKind, Buffered[]>();
-    for (const buffered of [...departures, ...effects.flatMap((effect) => effect.slice(-1))]) {
+    for (const buffered of [...earlier, ...effects.flatMap((effect) => effect.slice(-1))]) {
       this.#emitted.set(buffered.member.name, buffered.kind);
       const group = groups.get(buffered.kind);
       if (group === undefined) groups.set(buffered.kind, [buffered]);
@@ -73,7 +79,7 @@ export class MemberCoalescer {
  * of the last event that the subscriber got about the member.
  */
 function netEffect(
-  { first, departure, last }: Burst,
+  { first, departure, last, hasSetTags }: Burst,
   emitted: MemberEventKind | undefined,
 ): readonly Buffered[] {
   const wasPresent = emitted === undefined ? wasPresentBefore(first) : isPresentAfter(emitted);
@@ -83,13 +89,21 @@ function netEffect(
     return last.kind === emitted ? [] : [last];
   }
   const join: Buffered = { ...last, kind: 'member-join' };
-  if (!wasPresent) return [join];
-  if (departure && !sameAddress(departure.member, last.member)) return [departure, join];
+  // Some handlers take only joins, and others only updates. Both must hear of the new tags.
+  const arrival = hasSetTags ? [join, { ...last, previous: last.member.tags }] : [join];
+  if (!wasPresent) return arrival;
+  if (departure && !sameAddress(departure.member, last.member)) return [departure, ...arrival];
   const isOnlyUpdated = departure === undefined && last.kind === 'member-update';
   if (isOnlyUpdated || !sameTags(first.previous, last.member.tags))
     return [{ ...last, kind: 'member-update', previous: first.previous }];
   // A flap changes nothing, but it is news to a subscriber that has never heard of the member.
   return emitted === undefined ? [join] : [];
+}
+
+/** The tag that a node adds when it opens its registry does not count, because that is a part of its start. */
+function setsTags({ previous, member }: Buffered): boolean {
+  const keys = [...previous.keys(), ...member.tags.keys()];
+  return keys.some((key) => key !== capabilityKey && previous.get(key) !== member.tags.get(key));
 }
 
 function isPresentAfter(kind: MemberEventKind): boolean {

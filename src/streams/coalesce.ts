@@ -38,9 +38,9 @@ export const bufferedEventsMax = 4_096;
  * per kind, and each event lists all affected members. `at` and `cause` come from the latest of the combined events.
  * For an update, `previous` has the tags from before the burst.
  *
- * A join followed by an update is a join. A return with other tags is an update. A return at another address is a
- * departure and then a join. A member that departs and returns unchanged causes no event, unless the subscriber has
- * not heard of it yet.
+ * A join followed by new tags is a join and then an update. Both have the new tags, also in `previous`. A return with
+ * other tags is an update. A return at another address is a departure and then a join. A member that departs and
+ * returns unchanged causes no event, unless the subscriber has not heard of it yet.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},

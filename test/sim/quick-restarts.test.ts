@@ -7,12 +7,16 @@ import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
 /** Starts `a` and `c`, and then `b`. `told` has what `a` hears of `b`. */
-async function start({ opensRegistryLate = false } = {}) {
+async function start({ opensRegistryLate = false, laterRole = '' } = {}) {
   const tags = { role: 'app' };
   const told: string[] = [];
   const cluster = await startCluster(
     { nodes: ['a', 'c'], node: (name) => (name === 'b' ? { tags, seeds: ['a'] } : {}) },
     async (node) => {
+      if (node.name === 'b' && laterRole !== '') {
+        await node.ready();
+        await node.setTags({ role: laterRole });
+      }
       if (node.name === 'b' && opensRegistryLate) {
         await node.ready();
         await createRegistry(node);
@@ -62,6 +66,14 @@ describe('a handler', () => {
     await cluster.run(10_000);
     expect(told).toEqual([joined]);
   });
+
+  it.each([false, true])(
+    'gets a join and an update if a newcomer sets tags at once (then opens its registry: %s)',
+    async (opensRegistryLate) => {
+      const { told } = await start({ laterRole: 'ready', opensRegistryLate });
+      expect(told).toEqual(['member-join 10.0.0.9 ready', 'member-update 10.0.0.9 ready']);
+    },
+  );
 
   it('gets the join of a newcomer that opens its registry after ready()', async () => {
     const { cluster, told } = await start({ opensRegistryLate: true });

@@ -20,8 +20,9 @@ function netEffect(changes: readonly Change[], kinds: readonly string[], told: s
     if (isPresent(before) && after === undefined) return [departure, last];
     return last === told ? [] : [last];
   }
-  if (!isPresent(before)) return ['member-join'];
-  if (!sameAddress(before, after)) return [departure, 'member-join'];
+  const arrival = last === 'member-update' ? ['member-join', last] : ['member-join'];
+  if (!isPresent(before)) return arrival;
+  if (!sameAddress(before, after)) return [departure, ...arrival];
   if (departure === undefined || before.tags.get('role') !== after.tags.get('role'))
     return ['member-update'];
   return told === undefined ? ['member-join'] : [];
@@ -57,8 +58,11 @@ it('a burst yields one event of each kind, which together lead from the list bef
           members.some((each) => event.members.includes(each)),
         );
         expect(event.at).toBe(sources.at(-1)?.at);
+        const joined = net.find(({ kind }) => kind === 'member-join')?.members;
         const before = event.members.map(
-          ({ name }) => burst.find((each) => each.name === name)?.before?.tags,
+          ({ name }) =>
+            joined?.find((each) => each.name === name)?.tags ??
+            burst.find((each) => each.name === name)?.before?.tags,
         );
         expect('previous' in event && event.previous).toEqual(
           event.kind === 'member-update' && before,

@@ -182,8 +182,8 @@ describe('the net effect of a burst on a member', () => {
   const [joined, failed] = [[join('a')], [fail('a')]];
 
   it.each<[string, MemberEvent[], MemberEvent[], string[]]>([
-    ['a join and an update', [], [join('a'), update('a', '2', '')], ['join 2']],
-    ['a return and an update', failed, [join('a'), update('a', '2', '')], ['join 2']],
+    ['a join and an update', [], [join('a'), update('a', '2', '')], ['join 2', 'update 2']],
+    ['a return and an update', failed, [join('a'), update('a', '2', '')], ['join 2', 'update 2']],
     ['a return with other tags', joined, [fail('a'), retagged('a')], ['update 2']],
     ['the same, for a late subscriber', [], [leave('a'), retagged('a')], ['update 2']],
     ['a flap and an update', joined, [fail('a'), join('a'), update('a', '2', '')], ['update 2']],
@@ -239,6 +239,16 @@ describe('the net effect of a burst on a member', () => {
       { kind: 'member-failed', members: [{ name: 'a', ip: someone.ip }] },
       { kind: 'member-join', members: [{ name: 'a', ip: '10.9.9.9' }] },
       { kind: 'member-update', members: [{ tags: tagsOf('2') }], previous: [tagsOf('')] },
+    ]);
+  });
+
+  it('puts a join between the departure and the update, whatever other members did earlier', () => {
+    const story = memberStory().at(0, update('c', '2', ''), join('b'), update('b', '2', ''));
+    story.at(1, fail('a'), moved('a'), changed(update('a', '2', ''), { ip: '10.9.9.9' }));
+    expect(story.run()).toEqual([
+      '101 member-failed a',
+      '101 member-join b a',
+      '101 member-update c b a',
     ]);
   });
 

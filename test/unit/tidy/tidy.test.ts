@@ -45,7 +45,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   seeds: ['model', 'system'],
   checks: ['system', 'model', 'machines', 'wire', 'seeds', 'types:core'],
   workers: [...protocol, 'system', 'recorder', 'journal', 'snapshot', 'checks'],
-  streams: ['model', 'machines', 'core', 'journal'],
+  streams: ['model', 'machines', 'catalogue', 'core', 'journal'],
   node: belowNode,
   registry: [
     'system',
