@@ -30,10 +30,21 @@ export interface ScriptResult {
 }
 
 /**
- * The command for a wrapper shell, which runs the script with `/bin/sh -c` as Serf does. The wrapper only redirects
+ * The command for a wrapper shell, which runs the script with `/bin/sh -c` as Serf does. The wrapper redirects
  * standard error to standard output, so that the lines of both streams stay in order.
+ *
+ * Node.js gives a child sockets, which Linux cannot open as `/dev/stdin` or `/dev/stderr`. So `cat` puts a pipe on each
+ * side of the script, which needs no disk. Descriptor 3 is the real output, and 4 carries the exit code. The wrapper
+ * outlasts SIGTERM, or else a script that ignores it could seem to have ended, and would get no SIGKILL.
  */
-const outerScript = 'exec /bin/sh -c "$0" 2>&1';
+const outerScript = `
+command -v cat >/dev/null || exec /bin/sh -c "$0" 2>&1
+exec 3>&1 2>/dev/null
+trap : TERM
+code=$({
+  { trap : TERM; cat | /bin/sh -c "$0" 2>&1 3>&- 4>&-; echo $? >&4; } | { trap '' TERM; exec cat >&3; }
+} 4>&1)
+exit "\${code:-1}"`;
 
 export class RunningScript {
   /** Resolves when the script has ended and no process holds its output open. Never rejects. */

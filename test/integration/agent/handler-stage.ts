@@ -9,6 +9,7 @@ import type { HandlerLimits } from '../../../src/agent/handlers/handler-limits.t
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { KeptLog } from '../../unit/agent/handlers/events.ts';
+import { waitFor } from '../../support/wait-for.ts';
 
 /** Handlers, what they log and count, and a directory in which their scripts write. */
 export class Stage implements AsyncDisposable {
@@ -66,4 +67,10 @@ export async function stage(
   limits: Partial<HandlerLimits> = {},
 ): Promise<Stage> {
   return new Stage(makeFolder(), specs, options, limits);
+}
+
+export async function expectLogged(on: Stage, line: string | RegExp): Promise<void> {
+  const isMeant = (one: string): boolean =>
+    typeof line === 'string' ? one === line : line.test(one);
+  await waitFor(() => on.log.lines.some(isMeant), { describe: `the log has ${line}`, everyMs: 10 });
 }

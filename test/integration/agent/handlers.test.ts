@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { hasExited } from '../../support/processes.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
-import { stage } from './handler-stage.ts';
+import { expectLogged, stage } from './handler-stage.ts';
 import type { Stage } from './handler-stage.ts';
 
 /** Waits until what the scripts have written is this. */
@@ -18,12 +18,6 @@ async function expectWritten(on: Stage, text: string): Promise<void> {
     describe: `the scripts have written ${JSON.stringify(text)}`,
     everyMs: 10,
   });
-}
-
-async function expectLogged(on: Stage, line: string | RegExp): Promise<void> {
-  const isMeant = (one: string): boolean =>
-    typeof line === 'string' ? one === line : line.test(one);
-  await waitFor(() => on.log.lines.some(isMeant), { describe: `the log has ${line}`, everyMs: 10 });
 }
 
 /** A pipe by name: a script that reads from it waits for us. */
@@ -107,7 +101,7 @@ describe('a script', () => {
     expect(on.log.lines.filter((line) => line.startsWith('error'))).toEqual([
       "error Error invoking script 'exit 3': exit status 3",
       "error Error invoking script 'no-such-script-of-ours': exit status 127",
-      "error Error invoking script 'kill -9 $$': signal: SIGKILL",
+      "error Error invoking script 'kill -9 $$': exit status 137",
     ]);
   });
 
