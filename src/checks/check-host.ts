@@ -11,6 +11,7 @@ import type { Random } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerDelay } from '../model/timer.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
+import { Closer } from './closer.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
 import { BeatWatch } from './main-beat.ts';
 import { MainRuns } from './main-runs.ts';
@@ -78,6 +79,7 @@ export class CheckHost {
   /** The concurrency limit for checks on the main thread. A separate limit keeps them from delaying other checks. */
   readonly #mainSlots = checkSemaphore(checksRunningMax);
   readonly #sockets: Semaphore;
+  readonly #closer: Closer;
   readonly #pipes: Semaphore;
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
@@ -91,6 +93,7 @@ export class CheckHost {
     const share = (parts: number): Semaphore =>
       checkSemaphore(Math.ceil(options.descriptorsMax / parts), () => this.#reportShortage());
     this.#sockets = share(4);
+    this.#closer = new Closer(Math.ceil(options.descriptorsMax / 8));
     this.#pipes = share(8);
     this.#mainRuns = new MainRuns(options.runCheck);
     this.#beat = new BeatWatch(options.monotonicNs);
@@ -153,10 +156,10 @@ export class CheckHost {
       return { run: (signal) => runProbe(probe, signal), ...limits };
     }
     if (isFrom(probe, 'network')) {
-      const here: Runner['run'] = (signal) => runProbe(probe, signal);
+      const here: Runner['run'] = (signal) => runProbe(probe, signal, this.#closer);
       // A preload may have given the main thread a certificate or a resolver that this thread lacks.
       const hereOrOnMain: Runner['run'] = async (signal) => {
-        const outcome = await runProbe(probe, signal);
+        const outcome = await runProbe(probe, signal, this.#closer);
         if (outcome.isTargetUnknown !== true) return outcome;
         return this.#mainRuns.run(
           { id, check: name, timeoutMs: timerDelay(timeoutMs), probe },

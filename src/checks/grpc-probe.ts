@@ -7,10 +7,12 @@ import type {
   IncomingHttpHeaders,
   IncomingHttpStatusHeader,
 } from 'node:http2';
+import type { Socket } from 'node:net';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { ownCheckHeader } from '../model/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
+import { Closer } from './closer.ts';
 import { encodeHealthRequest, readHealthResponse } from './grpc-health.ts';
 import { lookUpUntil } from './look-up.ts';
 import { critical } from './outcome.ts';
@@ -29,18 +31,22 @@ interface Answer {
   readonly body: Buffer;
 }
 
-export async function runGrpcProbe(probe: GrpcProbe, signal: AbortSignal): Promise<CheckOutcome> {
+export async function runGrpcProbe(
+  probe: GrpcProbe,
+  signal: AbortSignal,
+  closer = new Closer(),
+): Promise<CheckOutcome> {
   const of = probe.service === '' ? '' : ` of ${probe.service}`;
   const what = `gRPC health${of} at ${probe.host}:${probe.port}`;
   try {
     signal.throwIfAborted();
-    return judged(what, await answerOf(probe, signal));
+    return judged(what, await answerOf(probe, signal, closer));
   } catch (error) {
     return critical(what, error);
   }
 }
 
-async function answerOf(probe: GrpcProbe, signal: AbortSignal): Promise<Answer> {
+async function answerOf(probe: GrpcProbe, signal: AbortSignal, closer: Closer): Promise<Answer> {
   const { host, port, tls } = probe;
   const authority = `${host.includes(':') ? `[${host}]` : host}:${port}`;
   const target = { lookup: lookUpUntil(signal) };
@@ -49,13 +55,20 @@ async function answerOf(probe: GrpcProbe, signal: AbortSignal): Promise<Answer> 
       ? connect(`http://${authority}`, target)
       : connect(`https://${authority}`, { ...target, ...tlsOptions(tls, host) });
   session.unref();
+  const connected = new Promise<Socket>((resolve) => {
+    session.once('connect', (_, socket) => resolve(socket));
+  });
   const abort = (): void => session.destroy(signal.reason as Error);
   signal.addEventListener('abort', abort, { once: true });
   try {
-    return await called(session, probe.service);
+    const answer = await called(session, probe.service);
+    closer.closeSession(session, await connected);
+    return answer;
+  } catch (error) {
+    session.destroy();
+    throw error;
   } finally {
     signal.removeEventListener('abort', abort);
-    session.destroy();
   }
 }
 

@@ -1,7 +1,8 @@
 /** Sends one HTTP request on its own connection, for an HTTP check. */
 
 import { Buffer } from 'node:buffer';
-import { connect as connectByHttp2 } from 'node:http2';
+import { connect as connectByHttp2, constants } from 'node:http2';
+import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as tlsConnect } from 'node:tls';
@@ -9,6 +10,7 @@ import type { TLSSocket } from 'node:tls';
 
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
+import type { Closer } from './closer.ts';
 import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { lookUpUntil } from './look-up.ts';
@@ -20,8 +22,16 @@ type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 /** How often a health check inspects a partly received body. The check ends early if its result is certain. */
 const checkBodyWaitMs = 100;
 
-/** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */
-export async function exchange(probe: HttpProbe, signal: AbortSignal): Promise<HttpAnswer> {
+/** The headers about an HTTP/1 connection, which HTTP/2 forbids. It allows `TE: trailers`. */
+const onlyHttp1 =
+  /^(?:(?:proxy-)?connection|keep-alive|transfer-encoding|upgrade|http2-settings|te)$/;
+
+/** Sends the request, resolves with the response, and closes the connection. Rejects if `signal` aborts. */
+export async function exchange(
+  probe: HttpProbe,
+  signal: AbortSignal,
+  closer: Closer,
+): Promise<HttpAnswer> {
   signal.throwIfAborted();
   const url = new URL(probe.url);
   const socket = open(url, probe, signal);
@@ -31,12 +41,19 @@ export async function exchange(probe: HttpProbe, signal: AbortSignal): Promise<H
   try {
     if (isTls(socket)) await secured(socket);
     const isHttp2 = isTls(socket) ? socket.alpnProtocol === 'h2' : probe.http2 === true;
-    const answer = await (isHttp2 ? overHttp2 : overHttp1)(socket, url, probe);
+    const session = isHttp2 ? connectByHttp2(url, { createConnection: () => socket }) : undefined;
+    const answer = await (session
+      ? overHttp2(session, socket, url, probe)
+      : overHttp1(socket, url, probe));
     signal.throwIfAborted();
+    if (session) closer.closeSession(session, socket);
+    else closer.close(socket);
     return answer;
+  } catch (error) {
+    socket.destroy();
+    throw error;
   } finally {
     signal.removeEventListener('abort', abort);
-    socket.destroy();
   }
 }
 
@@ -91,17 +108,28 @@ function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnswer> {
+function overHttp2(
+  session: ClientHttp2Session,
+  socket: Socket,
+  url: URL,
+  probe: HttpProbe,
+): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
-    const session = connectByHttp2(url, { createConnection: () => socket });
     session.once('error', reject);
-    const { host, connection: _connection, ...headers } = headersOf(url, probe);
-    const stream = session.request({
-      ':method': probe.method,
-      ':path': pathOf(url),
-      ':authority': host,
-      ...headers,
-    });
+    const { host, ...headers } = headersOf(url, probe);
+    const allowed = Object.entries(headers).filter(
+      ([name, value]) => !onlyHttp1.test(name) || (name === 'te' && value === 'trailers'),
+    );
+    const stream = session.request(
+      {
+        ':method': probe.method,
+        ':path': pathOf(url),
+        ':authority': host,
+        ...Object.fromEntries(allowed),
+      },
+      // By default, Node.js sends no body with GET, HEAD or DELETE.
+      { endStream: probe.body === undefined },
+    );
     let status = 0;
     let location: string | undefined;
     const pieces: Buffer[] = [];
@@ -115,6 +143,8 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
     const settle = (): void => {
       if (status === 0) reject(new Error('the connection was closed: no answer'));
       else resolve(answer());
+      // The session cannot close while the rest of a body is under way.
+      if (!stream.readableEnded) stream.close(constants.NGHTTP2_CANCEL);
     };
     stream.once('response', (received) => {
       status = received[':status'] ?? 0;

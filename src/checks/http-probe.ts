@@ -7,6 +7,7 @@ import type { CheckOutcome } from '../machines/check-machine.ts';
 import { secretsOfUrl, shownUrl, withoutSecrets } from '../system/secrets.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
+import { Closer } from './closer.ts';
 import { clipped } from './clipped.ts';
 import { checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
@@ -15,10 +16,14 @@ import { critical } from './outcome.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-export async function runHttpProbe(probe: HttpProbe, signal: AbortSignal): Promise<CheckOutcome> {
+export async function runHttpProbe(
+  probe: HttpProbe,
+  signal: AbortSignal,
+  closer = new Closer(),
+): Promise<CheckOutcome> {
   const what = `${probe.method} ${shownUrl(probe.url)}`;
   try {
-    return judged(probe, what, await followed(probe, signal));
+    return judged(probe, what, await followed(probe, signal, closer));
   } catch (error) {
     return critical(what, error);
   }

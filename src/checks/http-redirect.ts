@@ -1,6 +1,7 @@
 /** Follows redirects for HTTP checks that have `redirects: true`. */
 
 import type { CheckProbe } from './check-spec.ts';
+import type { Closer } from './closer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { exchange } from './http-exchange.ts';
 
@@ -17,10 +18,14 @@ const keepingMethod = new Set([307, 308]);
 const ofOneHost = new Set(['authorization', 'cookie', 'host']);
 
 /** Sends the request, and follows its redirects. Rejects as {@link exchange} does. */
-export async function followed(probe: HttpProbe, signal: AbortSignal): Promise<HttpAnswer> {
+export async function followed(
+  probe: HttpProbe,
+  signal: AbortSignal,
+  closer: Closer,
+): Promise<HttpAnswer> {
   let asked = probe;
   for (let count = 0; ; count += 1) {
-    const answer = await exchange(asked, signal);
+    const answer = await exchange(asked, signal, closer);
     const next = redirected(asked, answer);
     if (next === undefined) return answer;
     if (count === redirectsMax) throw new Error(`more than ${redirectsMax} redirects`);

@@ -2,6 +2,7 @@
 
 import type { KindFrom } from '../model/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
+import type { Closer } from './closer.ts';
 import { runGrpcProbe } from './grpc-probe.ts';
 import { runHttpProbe } from './http-probe.ts';
 import type { ProbeOutcome } from './outcome.ts';
@@ -12,16 +13,20 @@ import { runTcpProbe } from './tcp-probe.ts';
 export type FreeProbe = Extract<CheckProbe, { kind: KindFrom<'network' | 'process'> }>;
 
 /** Runs a check once. Never rejects. If `signal` aborts, the promise resolves only after the run has stopped. */
-export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<ProbeOutcome>;
+export type RunProbe = (
+  probe: FreeProbe,
+  signal: AbortSignal,
+  closer?: Closer,
+) => Promise<ProbeOutcome>;
 
-export const runProbe: RunProbe = (probe, signal) => {
+export const runProbe: RunProbe = (probe, signal, closer) => {
   switch (probe.kind) {
     case 'http':
-      return runHttpProbe(probe, signal);
+      return runHttpProbe(probe, signal, closer);
     case 'tcp':
-      return runTcpProbe(probe, signal);
+      return runTcpProbe(probe, signal, closer);
     case 'grpc':
-      return runGrpcProbe(probe, signal);
+      return runGrpcProbe(probe, signal, closer);
     case 'script':
       return runScriptProbe(probe, signal);
     default:

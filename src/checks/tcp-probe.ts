@@ -6,24 +6,29 @@ import { connect as tlsConnect } from 'node:tls';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';
+import { Closer } from './closer.ts';
 import { lookUpUntil } from './look-up.ts';
 import { critical } from './outcome.ts';
 import { tlsOptions } from './tls-options.ts';
 
 type TcpProbe = Extract<CheckProbe, { kind: 'tcp' }>;
 
-export async function runTcpProbe(probe: TcpProbe, signal: AbortSignal): Promise<CheckOutcome> {
+export async function runTcpProbe(
+  probe: TcpProbe,
+  signal: AbortSignal,
+  closer = new Closer(),
+): Promise<CheckOutcome> {
   const { host, port, tls } = probe;
   const what = `TCP connect ${host}:${port}`;
   try {
-    await opened(probe, signal);
+    closer.close(await opened(probe, signal));
     return { status: 'passing', output: `${what}: connected${tls === undefined ? '' : ' (TLS)'}` };
   } catch (error) {
     return critical(what, error);
   }
 }
 
-function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<void> {
+function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const isTls = tls !== undefined;
@@ -35,8 +40,8 @@ function opened({ host, port, tls }: TcpProbe, signal: AbortSignal): Promise<voi
     const abort = (): void => void socket.destroy(signal.reason as Error);
     signal.addEventListener('abort', abort, { once: true });
     socket.once(isTls ? 'secureConnect' : 'connect', () => {
-      resolve();
-      socket.destroy();
+      signal.removeEventListener('abort', abort);
+      resolve(socket);
     });
     socket.once('error', reject);
     socket.once('close', () => {
