@@ -27,15 +27,26 @@ export interface ApiRequest {
 /** The parameters of a blocking query. The query waits up to `waitMs` for an index that is higher than `after`. */
 export interface Wait {
   readonly after: number;
+  /** By how much `after` can differ from the index that the client got, if the client has rounded it. */
+  readonly roundingMax?: number;
   readonly waitMs: number;
 }
 
 const waitMsDefault = 300_000;
 const waitMsMax = 600_000;
 
+/** Lua writes a number from 1e14 on with an exponent, and rounds it to 14 digits. An unescaped `+` arrives as a space. */
+const luaNumber = /^([1-9](?:\.\d{1,13})?)e[+ ](1[45])$/;
+
 /** @throws ConsulError 400 */
 export function waitOf(query: URLSearchParams): Wait | undefined {
-  const after = wholeOf(query.get('index') ?? '');
+  const text = query.get('index') ?? '';
+  const [, digits, exponent] = luaNumber.exec(text) ?? [];
+  if (digits !== undefined) {
+    const roundingMax = 5 * 10 ** (Number(exponent) - 14);
+    return { after: Number(`${digits}e${exponent}`), roundingMax, waitMs: waitMsOf(query) };
+  }
+  const after = wholeOf(text);
   if (after === undefined) throw new ConsulError(400, 'Invalid index');
   const waitMs = waitMsOf(query);
   return after === 0 ? undefined : { after, waitMs };
@@ -59,6 +70,16 @@ function wholeOf(text: string): number | undefined {
   return /^\d{1,20}$/.test(text) ? Number(text) : undefined;
 }
 
+/** What clients write for an argument that they were not given. */
+const nullText = /^(?:none|null|nil|undefined)$/i;
+
+/** How Consul reads such a text. It refuses it for the other booleans. */
+const meaningOfNull: Readonly<Record<string, boolean>> = {
+  'replace-existing-checks': false,
+  prune: true,
+  wan: true,
+};
+
 /**
  * Reads a boolean parameter. It is `false` if it is missing, and `true` if it has no value.
  *
@@ -66,7 +87,7 @@ function wholeOf(text: string): number | undefined {
  */
 export function flagOf(query: URLSearchParams, name: string, shown = `?${name}`): boolean {
   const text = query.get(name) ?? 'false';
-  const value = text === '' || booleanOf(text);
+  const value = text === '' || (nullText.test(text) ? meaningOfNull[name] : booleanOf(text));
   if (value === undefined) throw new ConsulError(400, `Invalid value for ${shown}`);
   return value;
 }

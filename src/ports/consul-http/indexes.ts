@@ -68,10 +68,15 @@ export class Indexes {
    * Waits until the key's index is higher than `after`. The wait also ends after `waitMs`, or when `signal` is aborted.
    * Resolves at once if `after` is an index from another agent, or from an earlier run of this agent.
    */
-  passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
+  passes(asked: string, { after, roundingMax, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);
     const isOwn = after <= this.#last && after % agentsMax === this.#agent;
-    if (!isOwn || this.of(key) > after || signal.aborted) return Promise.resolve();
+    // Rounding blurs the agent's hash, so the time must match too.
+    const isCurrent =
+      roundingMax === undefined
+        ? isOwn && this.of(key) <= after
+        : Math.abs(this.of(key) - after) <= roundingMax;
+    if (!isCurrent || signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const waiters = this.#waiters.get(key) ?? new Set();
       this.#waiters.set(key, waiters);

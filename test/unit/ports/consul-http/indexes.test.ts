@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ConsulCluster } from '../../../../src/ports/consul-http/cluster.ts';
 import { consulHttpLimits } from '../../../../src/ports/consul-http/consul-http-limits.ts';
+import { waitOf } from '../../../../src/ports/consul-http/consul-request.ts';
 import { Indexes } from '../../../../src/ports/consul-http/indexes.ts';
 
 const never = new AbortController().signal;
@@ -140,5 +141,34 @@ describe('a blocking query', () => {
     expect(indexes.waiting).toBe(0);
     expect(vi.getTimerCount()).toBe(0);
     expect(signals.flatMap((signal) => getEventListeners(signal, 'abort'))).toEqual([]);
+  });
+});
+
+describe('an index that Lua has rounded to 14 digits', () => {
+  const fromLua = (index: number, escape: (text: string) => string = encodeURIComponent) =>
+    waitOf(new URLSearchParams(`index=${escape(index.toExponential(13).replace(/\.?0+e/, 'e'))}`))!;
+
+  it.each([2026, 2060])('waits for the next change, and no longer, in %i', (year) => {
+    vi.setSystemTime(Date.UTC(year, 0));
+    for (let agent = 0; agent < 200; agent += 1) {
+      const indexes = indexesOf(`n${agent}`);
+      const wait = fromLua(indexes.of('services'));
+      expect(fromLua(indexes.of('services'), String)).toEqual(wait);
+      void indexes.passes('services', wait, never);
+      expect(indexes.waiting).toBe(1);
+      indexes.touch(['services']);
+      void indexes.passes('services', wait, never);
+      expect(indexes.waiting).toBe(0);
+    }
+  });
+
+  it('does not wait if another agent has issued it for a later change', () => {
+    const indexes = indexesOf();
+    vi.advanceTimersByTime(2);
+    const others = Array.from({ length: 2_000 }, (_, at) => indexesOf(`o${at}`).of('services'));
+    vi.advanceTimersByTime(2);
+    indexes.touch(['nodes']);
+    for (const index of others) void indexes.passes('services', fromLua(index), never);
+    expect(indexes.waiting).toBe(0);
   });
 });
