@@ -27,6 +27,9 @@ const keepAliveMs = 15_000;
 /** The delays before a request that has met a rate limit is repeated. */
 const limitedBackOff = { firstMs: 100, maxMs: 2_000 };
 
+/** How long a rate limit is remembered. Only another burst can show that it is gone, and that may harm other programs. */
+export const limitMemoryMs = 3_600_000;
+
 export interface HttpServersOptions {
   readonly urls: readonly URL[];
   readonly credentials: CredentialSource;
@@ -67,6 +70,7 @@ export class HttpServers {
   #hasAnswered = false;
   /** When a request last got through after a rate limit had delayed it. */
   #gotThroughAt = -Infinity;
+  #refusedAt = -Infinity;
   /** The local address of the most recent connection. */
   localAddress: string | undefined;
   listener: RequestListener | undefined;
@@ -75,6 +79,11 @@ export class HttpServers {
     this.#options = options;
     this.#url = options.urls[0] as URL; // The list is never empty.
     this.#prompt = agentsOf(options.promptConnectionsMax);
+  }
+
+  /** Whether a rate limit has refused a request within `limitMemoryMs`. */
+  get isRateLimited(): boolean {
+    return performance.now() - this.#refusedAt < limitMemoryMs;
   }
 
   /** Sends a request. If `isServed` returns false for the response, switches to the next server and throws. */
@@ -186,7 +195,8 @@ export class HttpServers {
       } catch (error) {
         if (!signal.aborted) this.listener?.failed(error);
         if (!(error instanceof RateLimitError)) throw error;
-        limitedAt ??= performance.now();
+        this.#refusedAt = performance.now();
+        limitedAt ??= this.#refusedAt;
         const endsAt = Math.max(limitedAt, this.#gotThroughAt) + retryForMs;
         const { leftMs } = this.#retryAfter(url, request);
         if (performance.now() + leftMs > endsAt) throw error;

@@ -58,6 +58,10 @@ export class ConsulClient {
     await this.#credentials.hasReplaced(this.#credentials.latest);
   }
 
+  get isRateLimited(): boolean {
+    return this.#servers.isRateLimited;
+  }
+
   /** The local address of the most recent connection. */
   get localAddress(): string | undefined {
     return this.#servers.localAddress;

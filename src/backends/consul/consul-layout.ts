@@ -30,6 +30,8 @@ export interface ConsulInstance {
     readonly Tags: readonly string[] | null;
     readonly Address: string;
     readonly Port: number;
+    /** Since Consul 1.22, a service can have these instead. Only some answers then fill in `Port`. */
+    readonly Ports?: readonly { readonly Port: number; readonly Default?: boolean }[] | null;
     readonly Meta: Readonly<Record<string, string>> | null;
     readonly Weights?: { readonly Passing: number; readonly Warning: number };
     readonly TaggedAddresses?: Readonly<Record<string, ConsulAddress>> | null;
@@ -193,7 +195,7 @@ export function fromConsul(instance: ConsulInstance): Entry {
       service: Service.Service,
       id: isOurs ? id : Service.ID,
       address: Service.Address === '' ? Node.Address : Service.Address,
-      port: Service.Port,
+      port: portOf(Service),
       tags: Service.Tags ?? [],
       meta,
       weight: own.get('weight') === '0' ? 0 : Passing,
@@ -218,10 +220,17 @@ export function fromConsul(instance: ConsulInstance): Entry {
   };
 }
 
+function portOf({ Port, Ports }: ConsulInstance['Service']): number {
+  return Ports?.find(({ Default }) => Default)?.Port ?? Port;
+}
+
 /** Returns the tagged addresses, except the ones that Consul adds by itself. */
-function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Service']): object {
+function givenAddresses(service: ConsulInstance['Service']): object {
+  const { TaggedAddresses, Address, Port } = service;
   const isDerived = ([name, tagged]: readonly [string, ConsulAddress]): boolean =>
-    /^[lw]an_ipv[46]$/.test(name) && tagged.Address === Address && tagged.Port === Port;
+    /^[lw]an_ipv[46]$/.test(name) &&
+    tagged.Address === Address &&
+    [Port, portOf(service)].includes(tagged.Port);
   return Object.fromEntries(
     Object.entries(TaggedAddresses ?? {})
       .filter((pair) => !isDerived(pair))

@@ -20,7 +20,7 @@ export const refreshLimit = { tokenMs: 20, tokensMax: 200 };
 /** Maximum length of the list of names in a filter. The filter is part of a URL, and servers reject long URLs. */
 const filterLengthMax = 2_000;
 
-export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
+export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'client' | 'pause'> {
   readonly queries: CatalogQueries;
   readonly signal: AbortSignal;
   /** The services that the user chose to follow. If set, the query for health checks is limited to these services. */
@@ -153,9 +153,10 @@ export class SharedWatch {
 
   /** Takes a token. Then refills the bucket, unless an earlier call still does. */
   async #spendToken(): Promise<void> {
-    const { pause, signal } = this.#options;
+    const { client, pause, signal } = this.#options;
     const { tokenMs, tokensMax } = refreshLimit;
-    this.#tokens -= 1;
+    // All programs of a machine share their agent's rate limit, so a burst would make their requests fail.
+    this.#tokens = client.isRateLimited ? 0 : this.#tokens - 1;
     if (this.#isRefilling) return;
     this.#isRefilling = true;
     while (this.#tokens < tokensMax) {

@@ -55,3 +55,25 @@ it('reads foreign entries without fields, and those that only reuse Folkmoot’s
     expect(read.record).toMatchObject({ id: 'x', address: '10.9.9.9', weight: 1, mode: 'serving' });
   }
 });
+
+it.each([0, 80])('reads the default of several ports, if Port is %i', (Port) => {
+  const Address = '10.0.0.1';
+  const Ports = [
+    { Port: 9, Default: false },
+    { Port: 80, Default: true },
+  ];
+  const TaggedAddresses = { lan_ipv4: { Address, Port: 80 } };
+  const plain = {
+    ID: 'x',
+    Service: 'web',
+    Tags: null,
+    Meta: null,
+    Address,
+    TaggedAddresses,
+    Port: 80,
+    ModifyIndex: 1,
+  };
+  const read = (Service: ConsulInstance['Service']) =>
+    fromConsul({ Node: { Node: 'n', Address }, Service, Checks: [] });
+  expect(read({ ...plain, Port, Ports })).toEqual(read(plain));
+});

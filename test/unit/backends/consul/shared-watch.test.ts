@@ -30,8 +30,9 @@ async function follow(count: number) {
   const [restarted, failed, ignore] = [vi.fn<() => void>(), vi.fn<() => void>(), () => undefined];
   const sink = { restarted, current: ignore, service: ignore, services: ignore, warn: ignore };
   onTestFinished(() => expect(failed).not.toHaveBeenCalled());
+  const client = { send, isRateLimited: false };
   new ServiceWatches({
-    client: { send } as unknown as ConsulClient,
+    client: client as unknown as ConsulClient,
     sink: sink as unknown as Sink,
     signal: new AbortController().signal,
     datacenter: undefined,
@@ -45,6 +46,7 @@ async function follow(count: number) {
   await turn();
   reads.length = 0;
   return {
+    client,
     reads,
     restarted,
     answer: async (path: string, index: number, list: readonly object[] = []) => {
@@ -107,6 +109,21 @@ describe('after a registration, a reader of many names', () => {
     expect(reads).toHaveLength(tokensMax);
     await tick(10);
     expect([reads.length, new Set(reads).size]).toEqual([tokensMax + 10, tokensMax + 10]);
+  });
+
+  it('makes no bursts for as long as the agent has a rate limit', async () => {
+    const { answer, client, reads, tick } = await follow(100);
+    client.isRateLimited = true;
+    for (const index of [101, 102]) {
+      await answer('catalog/services', index);
+      await tick(9);
+      expect(reads).toHaveLength(10);
+      await tick(90 + tokensMax);
+      expect(new Set(reads.splice(0)).size).toBe(100);
+    }
+    client.isRateLimited = false;
+    await answer('catalog/services', 103);
+    expect(reads).toHaveLength(100);
   });
 
   it('reads the service of a changed check in spite of that limit', async () => {
