@@ -2,7 +2,7 @@
 
 /**
  * Reads the spellings of Go's tools and of YAML, in any letter case. Returns `undefined` for any other text. The caller
- * must refuse such a text, because a guess could turn off a protection such as TLS.
+ * must not let such a text turn off a protection such as TLS.
  */
 export function booleanOf(text: string): boolean | undefined {
   const word = text.trim();

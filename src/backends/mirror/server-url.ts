@@ -39,6 +39,11 @@ const commonSettings = [
 
 const bareBoolean = /(?<=^|&)(?:tls|skipVerify)(?=&|$)/g;
 
+/** Other tools' words for `tls=false`. */
+const noTls = /^(?:disabled?|none)$/i;
+
+const booleanSettings = ['tls', 'verify', 'skipVerify', 'plain'];
+
 /** The variables for these settings apply to every URL, as they did in 0.5.0. */
 const forAnyCluster = ['ca', 'token', 'user', 'password'];
 
@@ -61,7 +66,7 @@ export class ServerUrl {
   /** What follows the hosts: ZooKeeper's chroot path, or the path at which a proxy offers an HTTP API. */
   readonly path: string;
   readonly isTls: boolean;
-  readonly #query: ReadonlyMap<string, string>;
+  readonly #query: Map<string, string>;
   readonly #rules: UrlRules;
   #environment: Variables;
   readonly #log: NodeLogger | undefined;
@@ -107,7 +112,12 @@ export class ServerUrl {
       this.get('servers') !== undefined &&
       this.hosts.every((host) => configured.hosts.includes(host));
     const chosen = this.#query.get('tls') ? this.#flag('tls') : undefined;
-    const asksForTls = chosen === undefined && this.#asksForTls(isNamed);
+    const asksForTls =
+      chosen === undefined &&
+      this.#asksForTls(isNamed, (name, value) => this.#flag(name) === value);
+    const mayAskForTls =
+      chosen === undefined &&
+      this.#asksForTls(isNamed, (name, value) => this.#mayMean(name, value));
     if (this.get('servers') !== undefined && !isNamed) {
       const shared = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
       this.#environment = Object.fromEntries(shared.map((name) => [name, environment[name]]));
@@ -115,27 +125,39 @@ export class ServerUrl {
     const followsVariables = isNamed || (isBare && rules.isTlsByFiles !== true);
     const isImplied = this.has('ca') || this.has('cert') || (followsVariables && asksForTls);
     this.isTls = chosen ?? isImplied;
-    if (!this.isTls && asksForTls) this.#withholdSecrets();
+    if (!this.isTls && mayAskForTls) this.#withholdSecrets(followsVariables);
     this.#warnOfDifferences(environment);
   }
 
   /** Whether the variables ask for TLS. `isNamed` says that they name the hosts of this URL. */
-  #asksForTls(isNamed: boolean): boolean {
+  #asksForTls(isNamed: boolean, means: (name: string, value: boolean) => boolean): boolean {
     const servers = this.#variable('servers') ?? '';
-    if (servers.includes('https://') || this.#flag('tls') === true) return true;
+    if (servers.includes('https://') || means('tls', true)) return true;
     if (this.#rules.isTlsByFiles !== true || (isNamed && servers.includes('://'))) return false;
     const file = this.#variable('ca') ?? this.#variable('cert');
-    return this.#flag('plain') === false || file !== undefined;
+    return means('plain', false) || file !== undefined;
   }
 
-  /** Neither refuses the URL nor turns TLS on, because it may name a plain server that needs no secret. */
-  #withholdSecrets(): void {
+  /** Whether a variable is set, and does not clearly say the opposite. Docker's `--env-file` keeps quotation marks. */
+  #mayMean(name: string, value: boolean): boolean {
+    const text = this.#variable(name);
+    return text !== undefined && booleanOf(text.replaceAll(/["']/g, '')) !== !value;
+  }
+
+  /**
+   * Neither refuses the URL nor turns TLS on, because it may name a plain server that needs no secret. If the URL
+   * relies on the variables for TLS, its own secrets are withheld too.
+   */
+  #withholdSecrets(followsVariables: boolean): void {
+    const reason =
+      'the environment asks for TLS, but this URL does not. Add tls=true, or tls=false to send it in clear text';
+    for (const name of followsVariables ? Object.values(secretSettings) : []) {
+      if (this.#query.delete(name)) this.#log?.warn({ reason }, `${name} is not used`);
+    }
     for (const [name, parameter] of Object.entries(secretSettings)) {
       if (this.#variable(name) === undefined || this.has(parameter)) continue;
       const variable = this.#rules.variables[name] ?? '';
       this.#environment = { ...this.#environment, [variable]: undefined };
-      const reason =
-        'the environment asks for TLS, but this URL does not. Add tls=true, or tls=false to send it in clear text';
       this.#log?.warn({ reason }, `$${variable} is not sent`);
     }
   }
@@ -147,6 +169,11 @@ export class ServerUrl {
     const ignored = (reason: string): void => this.#log?.warn({ reason }, 'a variable is ignored');
     if (this.get('token') !== undefined && environment[tokenFile] && !this.has('tokenFile'))
       ignored(`$${token} overrides $${tokenFile}, although the consul command prefers the file`);
+    for (const name of booleanSettings) {
+      const text = this.#variable(name);
+      if (text !== undefined && booleanOf(text) === undefined)
+        ignored(`$${variables[name]} must be true or false, without quotation marks`);
+    }
     for (const name of scopes) {
       if ((environment[name] || 'default') !== 'default')
         ignored(`Folkmoot does not support $${name}`);
@@ -224,15 +251,18 @@ export class ServerUrl {
       given({ ca: await ca?.(), cert: await cert?.(), key: await key?.(), servername, skipVerify });
   }
 
-  /** Returns a boolean setting. An empty one counts as unset. @throws FolkmootError `ERR_OPTION`. */
+  /**
+   * Returns a boolean setting. An empty one counts as unset. So does a variable that is no boolean, because the server's
+   * own tool runs with it.
+   *
+   * @throws FolkmootError `ERR_OPTION`.
+   */
   #flag(name: string): boolean | undefined {
-    const inUrl = this.#query.get(name);
-    const text = inUrl || this.#variable(name);
-    if (text === undefined) return undefined;
-    const value = booleanOf(text);
+    const text = this.#query.get(name);
+    if (!text) return booleanOf(this.#variable(name) ?? '');
+    const value = name === 'tls' && noTls.test(text) ? false : booleanOf(text);
     if (value !== undefined) return value;
-    const source = inUrl ? name : this.#rules.variables[name];
-    throw urlError(`${source}=${text}`, 'is not valid: give true or false.');
+    throw urlError(`${name}=${text}`, 'is not valid: give true or false.');
   }
 
   #nameOf(name: string): string {

@@ -13,7 +13,7 @@ import { keptWarnings } from '../../../support/kept-log.ts';
 import { folderUntil } from '../../../support/temporary-folder.ts';
 
 function parse(text: string, environment: Variables): ServerUrl {
-  return new ServerUrl(text, servers[text.replace(/:.*/s, '')]!, environment);
+  return new ServerUrl(text, servers[text.replace(/[:?].*/s, '')]!, environment);
 }
 
 it.each<[string, Variables, string, boolean]>([
@@ -60,6 +60,14 @@ it.each<[string, Variables, 'withheld' | 'encrypted' | 'plain']>([
   ['etcd://a:1', { ETCDCTL_CACERT: 'ca', ETCDCTL_ENDPOINTS: 'http://a:1' }, 'plain'],
   ['zookeeper://a', { ZOOKEEPER_CACERT: 'ca' }, 'withheld'],
   ['zookeeper://a', {}, 'plain'],
+  ['consul://a?tls=disable', {}, 'plain'],
+  ['etcd://a?tls=none', {}, 'plain'],
+  ['consul', { CONSUL_HTTP_SSL: '"false"' }, 'plain'],
+  ['consul', { CONSUL_HTTP_SSL: '"true"' }, 'withheld'],
+  ['consul', { CONSUL_HTTP_SSL: '"true"', CONSUL_HTTP_ADDR: 'https://a' }, 'encrypted'],
+  ['consul://a', { CONSUL_HTTP_SSL: 'ture', CONSUL_HTTP_ADDR: 'b' }, 'withheld'],
+  ['etcd://a', { ETCDCTL_INSECURE_TRANSPORT: 'flase' }, 'withheld'],
+  ['etcd://a', { ETCDCTL_INSECURE_TRANSPORT: "'true'" }, 'plain'],
 ])('for %s with %j, the secret is %s', (text, environment, expected) => {
   const url = parse(text, { ...secrets, ...environment });
   const sent = url.isTls ? 'encrypted' : 'plain';
@@ -76,6 +84,7 @@ it.each<[Variables, string[]]>([
   [{ CONSUL_NAMESPACE: 'shop', CONSUL_PARTITION: 'default' }, ['$CONSUL_NAMESPACE']],
   [{ CONSUL_HTTP_SSL: 'true', CONSUL_HTTP_TOKEN_FILE: 'b' }, ['Add tls=true']],
   [{ CONSUL_HTTP_SSL: 'true' }, []],
+  [{ CONSUL_HTTP_SSL: '"true"' }, ['$CONSUL_HTTP_SSL must be true or false']],
 ])('says where it differs from consul with %j', (environment, reasons) => {
   const { warnings, logger } = keptWarnings();
   expect(new ServerUrl('consul://a', servers['consul']!, environment, logger).isTls).toBe(false);
@@ -148,18 +157,28 @@ describe.each<[string, (value: string) => Promise<boolean>]>([
     async (value) =>
       !(await verifies('etcd://?tls=1', { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: value })),
   ],
-])('the boolean %s', (name, read) => {
+])('the boolean %s', (_, read) => {
   it('means the same in every spelling', async () => {
     expect(await Promise.all(on.map(read))).toEqual(on.map(() => true));
     expect(await Promise.all(off.map(read))).toEqual(off.map(() => false));
   });
+});
 
-  it('is refused if it is misspelt', async () => {
-    await expect(read('ture')).rejects.toMatchObject({
-      code: 'ERR_OPTION',
-      message: `'${name}=ture' is not valid: give true or false.`,
-    });
+it.each(['tls', 'skipVerify'])('refuses a misspelt value of %s in the URL', async (name) => {
+  await expect(verifies(`consul?${name}=ture`, { CONSUL_HTTP_SSL: '1' })).rejects.toMatchObject({
+    code: 'ERR_OPTION',
+    message: `'${name}=ture' is not valid: give true or false.`,
   });
+});
+
+it('verifies certificates if the variable for that is no boolean', async () => {
+  expect(await verifies('consul?tls', { CONSUL_HTTP_SSL_VERIFY: 'ture' })).toBe(true);
+  expect(await verifies('etcd?tls', { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'flase' })).toBe(true);
+});
+
+it("withholds the URL's own token if its TLS depends on a variable that is no boolean", () => {
+  const url = parse('consul?tokenFile=file', { ...secrets, CONSUL_HTTP_SSL: 'ture' });
+  expect([url.get('tokenFile'), url.get('token')]).toEqual([undefined, undefined]);
 });
 
 it('reads renewed files, and prefers a parameter to a variable', async () => {
