@@ -20,8 +20,9 @@ services:
     environment:
       PORT: 8080
       SEEDS: folkmoot-seeds
-      # An older .env file sets FOLKMOOT_KEY.
-      FOLKMOOT_ENCRYPT_KEY: &key ${FOLKMOOT_ENCRYPT_KEY:-${FOLKMOOT_KEY:?set FOLKMOOT_ENCRYPT_KEY to a key from folkmoot keygen}}
+      # An older .env file sets FOLKMOOT_KEY. Compose 2 raises a nested `:?` even if the first variable is set. So the
+      # last default is an invalid key: no member starts with it, and the agent's error names the variable.
+      FOLKMOOT_ENCRYPT_KEY: &key ${FOLKMOOT_ENCRYPT_KEY:-${FOLKMOOT_KEY:-missing}}
     volumes:
       - ../../examples/replicated-log.mjs:/opt/folkmoot/replicated-log.mjs:ro
       - ../../examples/replicated-log:/opt/folkmoot/replicated-log:ro

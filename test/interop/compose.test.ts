@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -37,6 +37,10 @@ function servicesWith(env: Record<string, string>): Record<'agent' | 'log', Serv
   return JSON.parse(execFileSync(binary, args, { env, encoding: 'utf8', stdio: 'pipe' })).services;
 }
 
+it('the Compose file requires no variable within a default, which Compose 2 would always demand', () => {
+  expect(readFileSync(file, 'utf8')).not.toMatch(/\$\{[^}]*\$\{\w+:?\?/);
+});
+
 describe.skipIf('reason' in compose)('the Compose file, with docker-compose', () => {
   it('is valid, and names files that are there', () => {
     const paths = Object.values(servicesWith(secrets)).flatMap(({ build, volumes }) => [
@@ -47,9 +51,20 @@ describe.skipIf('reason' in compose)('the Compose file, with docker-compose', ()
   });
 
   it('says how to make the key that it lacks', () => {
-    expect(() => servicesWith({ FOLKMOOT_TOKEN: 'token' })).toThrow(
+    const { agent, log } = servicesWith({ FOLKMOOT_TOKEN: 'token' });
+    const run =
+      ({ environment }: Service, ...args: string[]) =>
+      () =>
+        execFileSync(process.execPath, args, {
+          env: { ...environment, SEEDS: '127.0.0.1:1' },
+          cwd: agent.build.context,
+          stdio: 'pipe',
+          timeout: 60_000,
+        });
+    expect(run(agent, 'dist/agent/main.js', 'agent', '-bind=127.0.0.1:0')).toThrow(
       /FOLKMOOT_ENCRYPT_KEY.*folkmoot keygen/,
     );
+    expect(run(log, 'examples/replicated-log.mjs')).toThrow(/encryptKey is not valid/);
   });
 
   it('takes the key from an older .env file too', () => {
