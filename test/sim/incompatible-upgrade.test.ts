@@ -22,7 +22,7 @@ it('old and new callers lose no call while the servers move to an incompatible v
   /** The outcomes of each caller. A name such as `server-2-a` holds the role and the major version. */
   const outcomes = new Map<string, string[]>();
   const stops = new Map<string, () => void>();
-  const nodes = ['server-1-a', 'server-1-b', 'caller-1-a', 'caller-1-b'];
+  const nodes = ['stock', 'users-3', 'server-1-a', 'server-1-b', 'caller-1-a', 'caller-1-b'];
   const cluster = await startCluster({ nodes, seed: 1 }, async (node) => {
     const [role, major] = node.name.split('-');
     const registry = await createRegistry(node);
@@ -33,19 +33,27 @@ it('old and new callers lose no call while the servers move to an incompatible v
       await runBlock('meta: { version }', { registry, server, version: `${major}.1.0` });
       return;
     }
+    if (role === 'stock' || role === 'users') {
+      const server = createServer((_, response) => response.end(node.name));
+      await registry.serve(role, server.listen(0), {
+        meta: major ? { version: `${major}.0.0` } : {},
+      });
+      return;
+    }
     const variables = { registry, registryDispatcher, major };
     const dispatcher = await runBlock<Dispatcher>('where:', variables, 'dispatcher');
     const own: string[] = [];
     outcomes.set(node.name, own);
-    const call = async (): Promise<void> => {
+    const call = async (service: string): Promise<void> => {
       const at = own.push('unanswered') - 1;
-      own[at] = await request(`http://prices.service.folkmoot/v${major}`, { dispatcher })
+      own[at] = await request(`http://${service}.service.folkmoot/v${major}`, { dispatcher })
         .then(({ body }) => body.text())
         .catch(String);
     };
     // The first callers start together with the servers.
-    void registry.waitFor('prices').then(() => {
-      const timer = setInterval(() => void call(), 50);
+    const services = ['prices', 'stock', 'users'];
+    void Promise.all(services.map((service) => registry.waitFor(service))).then(() => {
+      const timer = setInterval(() => void Promise.all(services.map(call)), 50);
       stops.set(node.name, () => clearInterval(timer));
     });
   });
@@ -69,9 +77,9 @@ it('old and new callers lose no call while the servers move to an incompatible v
 
   const distinct = [...outcomes].map(([name, all]) => [name, [...new Set(all)].toSorted()]);
   expect(Object.fromEntries(distinct)).toEqual({
-    'caller-1-a': ['server-1-a', 'server-1-b'],
-    'caller-1-b': ['server-1-a', 'server-1-b'],
-    'caller-2-a': ['server-2-a', 'server-2-b'],
-    'caller-2-b': ['server-2-a', 'server-2-b'],
+    'caller-1-a': ['server-1-a', 'server-1-b', 'stock', 'users-3'],
+    'caller-1-b': ['server-1-a', 'server-1-b', 'stock', 'users-3'],
+    'caller-2-a': ['server-2-a', 'server-2-b', 'stock', 'users-3'],
+    'caller-2-b': ['server-2-a', 'server-2-b', 'stock', 'users-3'],
   });
 });
