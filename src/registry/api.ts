@@ -349,10 +349,11 @@ export interface Registry extends AsyncDisposable {
     follower: Follower<ServiceInstance>,
     options?: FollowServiceOptions<ServiceMeta>,
   ): Following<ServiceInstance>;
+  // `Omit` lets a look-up take a client's options, whose `where` is typed for metadata that is not parsed.
   follow<Meta>(
     definition: ServiceDefinition<never, Meta>,
     follower: Follower<ServiceInstance<Meta>>,
-    options?: FollowServiceOptions<Meta>,
+    options?: FollowServiceOptions<NoInfer<Meta>> | Omit<FollowServiceOptions, 'where'>,
   ): Following<ServiceInstance<Meta>>;
   /** The services that this node has registered, keyed by service id. */
   readonly registrations: ReadonlyMap<string, Registration>;
@@ -368,13 +369,13 @@ export interface Registry extends AsyncDisposable {
   resolve(service: string, options?: ResolveOptions<ServiceMeta>): readonly ServiceInstance[];
   resolve<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: ResolveOptions<Meta>,
+    options?: ResolveOptions<NoInfer<Meta>> | Omit<ResolveOptions, 'where'>,
   ): readonly ServiceInstance<Meta>[];
   /** Returns the instance that `resolve` would return first, or `undefined` if there is none. */
   pick(service: string, options?: ResolveOptions<ServiceMeta>): ServiceInstance | undefined;
   pick<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: ResolveOptions<Meta>,
+    options?: ResolveOptions<NoInfer<Meta>> | Omit<ResolveOptions, 'where'>,
   ): ServiceInstance<Meta> | undefined;
   /**
    * Emits a service's current instances on subscription, then each change. Completes when the node shuts down.
@@ -387,7 +388,7 @@ export interface Registry extends AsyncDisposable {
   watch(service: string, options?: WatchOptions<ServiceMeta>): Observable<ChangeSet>;
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: WatchOptions<Meta>,
+    options?: WatchOptions<NoInfer<Meta>> | Omit<WatchOptions, 'where'>,
   ): Observable<ChangeSet<Meta>>;
   /**
    * Waits until at least `min` instances are usable, and returns them as `resolve` does.
@@ -404,7 +405,7 @@ export interface Registry extends AsyncDisposable {
   ): Promise<readonly ServiceInstance[]>;
   waitFor<Meta>(
     definition: ServiceDefinition<never, Meta>,
-    options?: WaitForOptions<Meta>,
+    options?: WaitForOptions<NoInfer<Meta>> | Omit<WaitForOptions, 'where'>,
   ): Promise<readonly ServiceInstance<Meta>[]>;
   /** Emits {@link services} on subscription, and after each change. */
   readonly services$: Observable<ReadonlyMap<string, ServiceSummary>>;

@@ -2,6 +2,9 @@
 
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 
+import type { ClientOptions } from '../../../../src/clients/client-options.ts';
+import type { ResolverOptions } from '../../../../src/clients/grpc/index.ts';
+import type { ConnectOptions } from '../../../../src/clients/net/index.ts';
 import { internals } from '../../../../src/node/internals.ts';
 import type {
   ChangeSet,
@@ -143,6 +146,16 @@ describe('resolve and pick', () => {
       { version: number } | undefined
     >();
     registry.watch(api, watching);
+    // They also share one value between a client and a look-up.
+    const [grpc, net]: [ResolverOptions, ConnectOptions] = [{}, {}];
+    const http: Omit<ClientOptions, 'strategy'> = {};
+    expectTypeOf(registry.watch(api, grpc)).toEqualTypeOf(registry.watch(api));
+    expectTypeOf(registry.resolve(api, http)).toEqualTypeOf(found);
+    expectTypeOf(registry.pick(api, http)).toEqualTypeOf(registry.pick(api));
+    expectTypeOf(await registry.waitFor(api, { ...http, min: 1 })).toEqualTypeOf(found);
+    await using _following = registry.follow(api, () => undefined, net);
+    // @ts-expect-error This function expects strings.
+    registry.watch(api, { where: isNew });
   });
 
   it('narrow both registries of a dual registry', async () => {
