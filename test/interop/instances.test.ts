@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { startOurAgent } from '../support/our-agent.ts';
-import type { OurAgent } from '../support/our-agent.ts';
+import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
 import { blockWith } from '../support/page-lines.ts';
 import { present, releaseOf } from '../support/releases.ts';
 import { RunningSubcommand } from '../support/running-subcommand.ts';
@@ -23,8 +23,8 @@ describe.skipIf(!released.isReady)('with agents of 0.8.0', { tags: 'long' }, () 
 });
 
 function testAgentsOf(root: string): void {
-  const start = (number: number, seed?: OurAgent, checks: readonly object[] = []) =>
-    startOurAgent({
+  const start = (number: number, seed?: FolkmootAgent, checks: readonly object[] = []) =>
+    startFolkmootAgent({
       name: `web-${number}`,
       script: join(root, 'dist/agent/main.js'),
       flags: ['-registry', ...(seed ? [`-join=${seed.address}`] : [])],
@@ -77,13 +77,13 @@ function testAgentsOf(root: string): void {
   });
 }
 
-function run({ rpcAddress }: OurAgent, line: string, ...more: readonly string[]) {
+function run({ rpcAddress }: FolkmootAgent, line: string, ...more: readonly string[]) {
   const args = [...line.split(' '), ...more];
   return new RunningSubcommand(args, { FOLKMOOT_RPC_ADDR: rpcAddress }, terminal).end();
 }
 
 /** Waits until the guide's command prints `text`, in which `3s` stands for any age. */
-async function expectListed(agent: OurAgent, text: string): Promise<void> {
+async function expectListed(agent: FolkmootAgent, text: string): Promise<void> {
   const line = blockWith(guide, 'folkmoot instances').trim().replace('folkmoot ', '');
   await waitFor(async () => {
     const { out } = await run(agent, line);
