@@ -89,7 +89,7 @@ describe('a script', () => {
     );
   });
 
-  it('that fails or is not there is an error in the log, and the next one runs', async () => {
+  it('that fails or is missing is logged as an error, and the next script runs', async () => {
     await using on = await stage([
       'exit 3',
       'no-such-script-of-ours',
@@ -105,7 +105,7 @@ describe('a script', () => {
     ]);
   });
 
-  it('that has the line ends of Windows is an error that says so', async () => {
+  it('with Windows line endings causes an error that names them', async () => {
     await using on = await stage([]);
     const path = join(on.path, 'saved.sh');
     await writeFile(path, '#!/bin/sh\r\necho\r\n', { mode: 0o755 });
@@ -125,7 +125,7 @@ describe('a script', () => {
     expect(on.log.lines[1]).toMatch(/^error Error invoking script 'echo 1 >>\$OUT': .*null bytes/);
   });
 
-  it('that takes long is warned of, and timed', async () => {
+  it('that is slow causes a warning, and its duration is measured', async () => {
     await using on = await stage(['cat <$OUT.go'], {}, { handlerSlowMs: 10 });
     await fifo(join(on.path, 'out.go'));
     on.handlers.handle(userEventOf({ name: 'e' }));
@@ -182,7 +182,7 @@ describe('a query', () => {
     expect(answers).toEqual(['ff80']);
   });
 
-  it('is not answered by a script that fails or says nothing', async () => {
+  it('is not answered by a script that fails or prints nothing', async () => {
     await using on = await stage(['query=echo out; exit 1', 'query=true', 'query=echo end']);
     const answers = ask(on, 'q');
     await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
@@ -199,7 +199,7 @@ describe('a query', () => {
     );
   });
 
-  it('is answered by what a script left in the background wrote, as long as it holds the output', async () => {
+  it('is answered with the output of a script’s background process, for as long as that keeps the pipe open', async () => {
     await using on = await stage(['query=(read go <$OUT.go; echo late) & echo early']);
     await fifo(join(on.path, 'out.go'));
     const answers = ask(on, 'q');
@@ -286,7 +286,7 @@ describe('events', () => {
 });
 
 describe('a reload', () => {
-  it('counts from the next event on; the one at hand is finished with the old scripts', async () => {
+  it('applies from the next event on, and the current event finishes with the old scripts', async () => {
     await using on = await stage(['user=cat >>$OUT', 'user=echo old >>$OUT']);
     on.handlers.handle(userEventOf({ name: 'a', payload: 'a' }));
     on.handlers.handle(userEventOf({ name: 'b', payload: 'b' }));
@@ -341,7 +341,7 @@ describe.concurrent('a timeout', () => {
 });
 
 describe('the shutdown', () => {
-  it('waits for a script that is about done, and starts no other', async () => {
+  it('waits for a script that is almost done, and starts no other', async () => {
     await using on = await stage(
       ['user=cat >>$OUT; sleep 0.1; echo end >>$OUT'],
       {},
@@ -406,7 +406,7 @@ describe('the shutdown', () => {
     });
   });
 
-  it('kills a long script if there is a timeout, which nobody would watch any more', async () => {
+  it('kills a long script that has a timeout, because nothing would enforce the timeout later', async () => {
     await using on = await stage(
       ['user=echo $$ >>$OUT; sleep 1000'],
       { timeoutMs: 1_000_000 },

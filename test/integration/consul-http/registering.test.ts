@@ -112,7 +112,7 @@ describe.concurrent('a check of Consul', () => {
     expect((await checkOf('service:late'))?.Output).toContain('Consul Health Check');
   });
 
-  it('has its TLS options, by HTTP and by TCP', async ({ expect }) => {
+  it('applies its TLS options, both for HTTP and for TCP', async ({ expect }) => {
     const names = new Set<string>();
     const secure = createTlsServer(certificates.server, (_, response) => response.end());
     secure.on('secureConnection', ({ servername }) => names.add(String(servername)));
@@ -136,7 +136,7 @@ describe.concurrent('a check of Consul', () => {
     expect(await checkOf('service:tuned')).toMatchObject({ Status: 'passing', Output: 'fine' });
   });
 
-  it('goes with replace-existing-checks, and so does maintenance', async ({ expect }) => {
+  it('is removed by replace-existing-checks, and so is maintenance', async ({ expect }) => {
     const ids = async () =>
       (await agent.get('health/checks/replaced')).map(({ CheckID }) => CheckID);
     await register('replaced', { TTL: '1h' });
@@ -155,7 +155,7 @@ describe.concurrent('a check of Consul', () => {
     expect(await checkOf('service:web')).toMatchObject({ Status: 'critical', ServiceID: 'web' });
   });
 
-  it('is also known by its name, if no other has that', async ({ expect }) => {
+  it('can be addressed by its name if that is unique', async ({ expect }) => {
     await other.registry.register('alone', { checks: [{ ttlMs: 600_000 }] });
     await other.put('check/pass/ttl');
     expect(other.registry.resolve('alone')).toHaveLength(1);

@@ -39,7 +39,7 @@ it.each([
   ['PUT', 'agent/force-leave/nobody', 'prune'],
   ['PUT', 'agent/service/register', 'replace-existing-checks'],
   ['GET', 'agent/members', 'wan'],
-])('refuses %s %s with a misspelt ?%s', async (method, path, name) => {
+])('the HTTP port refuses %s %s with a misspelt ?%s', async (method, path, name) => {
   const init = { method, ...(method === 'PUT' && { body: '{ "Name": "misspelt" }' }) };
   const text = `Invalid value for ?${name}`;
   expect(await ask(`${path}?${name}=ture`, init)).toMatchObject({ status: 400, text });
@@ -65,7 +65,7 @@ describe('a blocking query for changes', () => {
     return JSON.parse((await waiting).text);
   };
 
-  it('of a member hears that its last service is gone, and of its tags', async () => {
+  it('of a member returns when its last service goes, or its tags change', async () => {
     const path = 'catalog/node/n2';
     const registration = await services.register({ service: 'web', port: 80 });
     await waitFor(async () => (await ask(path)).text.includes('"web"'));
@@ -74,7 +74,7 @@ describe('a blocking query for changes', () => {
     expect(Node.Meta).toMatchObject({ role: 'db' });
   });
 
-  it('of the services hears of each that comes and goes, with tags and without', async () => {
+  it('of the services returns for each service that comes or goes, with or without tags', async () => {
     const path = 'catalog/services';
     let registration: Registration | undefined;
     const offer = async () => {
@@ -94,7 +94,7 @@ describe('a blocking query for changes', () => {
 describe('a blocking query', () => {
   const text = async (path: string) => (await ask(path)).text;
 
-  it('for another state of one service gets it', async () => {
+  it('with the hash of a service returns when the service changes or is deregistered', async () => {
     await register({ Name: 'hashed', Port: 1 });
     const { ContentHash } = await serviceOf('hashed');
     const path = `agent/service/hashed?hash=${ContentHash}`;
@@ -107,7 +107,7 @@ describe('a blocking query', () => {
     expect(await gone).toMatchObject({ status: 404, text: 'unknown service ID: hashed' });
   });
 
-  it('for events of one name hears of those of all members', async () => {
+  it('for events of one name returns such events from any member', async () => {
     const { index } = await ask('event/list?name=deploy');
     const waiting = text(`event/list?name=deploy&index=${index}&wait=5m`);
     await other.emit('other', 'x');
@@ -121,7 +121,7 @@ describe('a blocking query', () => {
 });
 
 describe('a list', () => {
-  it('has what the filter selects, with those nearest first', async () => {
+  it('has the entries that the filter selects, the nearest first', async () => {
     const registration = await services.register({ service: 'far', port: 80, meta: { v: '2' } });
     await register({ Name: 'far', ID: 'here', Port: 81, Meta: { v: '1' } });
     const nodes = async (path: string) => {
@@ -153,7 +153,7 @@ describe('a list', () => {
 });
 
 describe('a registration by HTTP', () => {
-  it('replaces what the id was, the address too', async () => {
+  it('replaces the service with the same id, including its address', async () => {
     await register({ Name: 'api', Port: 1, Address: '10.1.1.1' });
     expect(await serviceOf('api')).toMatchObject({ Address: '10.1.1.1', Port: 1 });
     await register({ Name: 'api', Port: 2 });
