@@ -26,7 +26,7 @@ function newView(): MemberView {
 }
 
 describe('a member that is followed', () => {
-  it('is at once what the member is now', () => {
+  it('starts in the member’s current state', () => {
     const view = newView();
     const actor = createActor(followMember(view, 'web')).start();
     expect(actor.getSnapshot().value).toBe('alive');
@@ -72,7 +72,7 @@ describe('a member that is followed', () => {
     expect(actor.getSnapshot().context.change).toBeUndefined();
   });
 
-  it('is what the member is by then, if it is started later than it was made', () => {
+  it('starts in the state that the member has at the start of the actor, not at its creation', () => {
     const view = newView();
     const [web, db] = ['web', 'db'].map((name) => createActor(followMember(view, name)));
     view.apply([...failure, ...arrival('db')]);
@@ -95,7 +95,7 @@ describe('a member that is followed', () => {
     expect(ran).toEqual(['alive', 'suspect since 2', 'alive']);
   });
 
-  it('has a state that needs no cast, which is that of the member unless the node is closed', () => {
+  it('has a state whose type is a lifecycle state or closed', () => {
     type Followed = SnapshotFrom<ReturnType<typeof followMember>>;
     expectTypeOf<Followed['value']>().toEqualTypeOf<LifecycleState | 'closed'>();
     expectTypeOf<Followed['context']['member']>().toEqualTypeOf<Member | undefined>();
@@ -130,7 +130,7 @@ describe('a machine of the user', () => {
     });
   }
 
-  it('invokes a member and goes by its states', () => {
+  it('invokes a follower, and reacts to its states', () => {
     const view = newView();
     const actor = createActor(workerOf(view)).start();
     expect(actor.getSnapshot().value).toBe('working');
@@ -143,7 +143,7 @@ describe('a machine of the user', () => {
     expect(actor.getSnapshot().status).toBe('done');
   });
 
-  it('is given another member by provide, and lets go of it at its end', () => {
+  it('follows another member through provide, and unsubscribes when it stops', () => {
     const view = newView();
     view.apply(arrival('db'));
     const machine = workerOf(view).provide({ actors: { member: followMember(view, 'db') } });

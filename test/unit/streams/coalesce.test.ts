@@ -156,7 +156,7 @@ describe('member events that are coalesced', () => {
     expect(lines).toEqual(['100 member-join a']);
   });
 
-  it('are held up to one limit, and remembered up to another', () => {
+  it('are buffered up to a limit, and remembered for a limited number of members', () => {
     const story = memberStory();
     const crowd = (count: number) => Array.from({ length: count }, (_, at) => join(`n${at}`));
     story.at(0, ...crowd(bufferedEventsMax + 1)).run();
@@ -293,7 +293,7 @@ describe('user events that are coalesced', () => {
   }); // TestUserEventCoalesce_Basic
 
   // Go: TestCoalescer_passThrough, TestUserEventCoalesce_passThrough
-  it('let those pass at once that were not sent to be coalesced', () => {
+  it('pass at once if their sender did not allow coalescing', () => {
     const story = eventStory();
     story.at(0, event('deploy', 5, 'held'), event('deploy', 6, 'passes', false));
     expect(story.run()).toEqual(['0 deploy 6 passes', '100 deploy 5 held']);

@@ -28,7 +28,7 @@ function inConsul(written: Entry): ConsulInstance {
   };
 }
 
-it('reads what it has written', () => {
+it('an instance in Consul’s layout is read back as it was written', () => {
   fc.assert(
     fc.property(entry, (written) => {
       const stored = inConsul(written);
@@ -45,7 +45,7 @@ it('reads what it has written', () => {
   );
 });
 
-it('reads foreign entries without fields, and those that only reuse Folkmoot’s keys', () => {
+it('the Consul backend reads foreign entries without fields, and those that only reuse Folkmoot’s keys', () => {
   const Node = { Node: 'agent-1', Address: '10.9.9.9' };
   const Service = { ID: 'x', Service: 'log', Tags: null, Address: '', Port: 0, ModifyIndex: 1 };
   const Meta = { 'folkmoot-node': 'a', 'folkmoot-epoch': 'soon', 'folkmoot-meta': '[broken' };

@@ -30,7 +30,7 @@ it.each<[string, Variables, string, boolean]>([
   ['etcd', { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', true],
   ['etcd', { ETCDCTL_ENDPOINTS: 'http://a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', false],
   ['zookeeper://a,b/chroot?ca=file', {}, 'a:2181,b:2181/chroot', true],
-])('reads %s with %j as %s', (text, environment, place, isTls) => {
+])('the server URL %s with %j is read as %s', (text, environment, place, isTls) => {
   const url = parse(text, environment);
   expect([url.hosts.join() + url.path, url.isTls]).toEqual([place, isTls]);
 });
@@ -74,7 +74,7 @@ it.each<[string, Variables, 'withheld' | 'encrypted' | 'plain']>([
   expect((url.get('token') ?? url.get('password')) ? sent : 'withheld').toBe(expected);
 });
 
-it("keeps the variable's user for a password that the URL brings", () => {
+it("the parser of server URLs keeps the variable's user for a password that the URL brings", () => {
   const url = parse('etcd://a?passwordFile=file', { ETCDCTL_CACERT: 'ca', ETCDCTL_USER: 'me' });
   expect(url.get('user')).toBe('me');
 });
@@ -85,15 +85,18 @@ it.each<[Variables, string[]]>([
   [{ CONSUL_HTTP_SSL: 'true', CONSUL_HTTP_TOKEN_FILE: 'b' }, ['Add tls=true']],
   [{ CONSUL_HTTP_SSL: 'true' }, []],
   [{ CONSUL_HTTP_SSL: '"true"' }, ['$CONSUL_HTTP_SSL must be true or false']],
-])('says where it differs from consul with %j', (environment, reasons) => {
-  const { warnings, logger } = keptWarnings();
-  expect(new ServerUrl('consul://a', servers['consul']!, environment, logger).isTls).toBe(false);
-  expect(warnings).toMatchObject(
-    reasons.map((text) => ({ reason: expect.stringContaining(text) })),
-  );
-});
+])(
+  'the parser of server URLs says where it differs from consul with %j',
+  (environment, reasons) => {
+    const { warnings, logger } = keptWarnings();
+    expect(new ServerUrl('consul://a', servers['consul']!, environment, logger).isTls).toBe(false);
+    expect(warnings).toMatchObject(
+      reasons.map((text) => ({ reason: expect.stringContaining(text) })),
+    );
+  },
+);
 
-it('gives another cluster only the variables that 0.5.0 gave it', async () => {
+it('the parser of server URLs gives another cluster only the variables that 0.5.0 gave it', async () => {
   const environment = {
     CONSUL_HTTP_ADDR: 'a:1',
     CONSUL_HTTP_AUTH: 'user:secret',
@@ -108,7 +111,7 @@ it('gives another cluster only the variables that 0.5.0 gave it', async () => {
   expect(await settingsOf('b:1')).toEqual(['token', undefined, { skipVerify: false }]);
 });
 
-it('only warns of an unreadable file in a variable that 0.5.0 ignored', async () => {
+it('the parser of server URLs only warns of an unreadable file in a variable that 0.5.0 ignored', async () => {
   const { warnings, logger } = keptWarnings();
   const environment = {
     CONSUL_HTTP_TOKEN_FILE: '/nowhere',
@@ -124,7 +127,7 @@ it('only warns of an unreadable file in a variable that 0.5.0 ignored', async ()
   );
 });
 
-it('only warns of an empty token file in a variable', async () => {
+it('the parser of server URLs only warns of an empty token file in a variable', async () => {
   const { warnings, logger } = keptWarnings();
   const environment = { CONSUL_HTTP_TOKEN_FILE: '/dev/null' };
   const url = new ServerUrl('consul://', servers['consul']!, environment, logger);
@@ -181,7 +184,7 @@ it("withholds the URL's own token if its TLS depends on a variable that is no bo
   expect([url.get('tokenFile'), url.get('token')]).toEqual([undefined, undefined]);
 });
 
-it('reads renewed files, and prefers a parameter to a variable', async () => {
+it('the parser of server URLs reads renewed files, and prefers a parameter to a variable', async () => {
   const folder = folderUntil(onTestFinished);
   const file = join(folder, 'secret');
   await writeFile(file, '\uFEFFold', 'utf16le');

@@ -19,7 +19,7 @@ afterEach(() => vi.useRealTimers());
 const indexesOf = (name = 'n1') => new Indexes(name, () => Date.now());
 
 describe('an index', () => {
-  it('rises together for what changes together', () => {
+  it('rises to the same value for keys that change together', () => {
     const indexes = indexesOf();
     const before = indexes.of('service/web');
     indexes.touch(['service/web', 'checks']);
@@ -53,7 +53,7 @@ describe('an index', () => {
     );
   });
 
-  it('does not go back for what has long been forgotten', () => {
+  it('does not go back for a key that was forgotten long ago', () => {
     const indexes = indexesOf();
     indexes.touch(['event/first']);
     const before = indexes.of('event/first');
