@@ -52,13 +52,14 @@ function claimsOf(each: Said): readonly string[] {
   return claims.map(({ name, incarnation, ip }) => `${name} #${incarnation} at ${ip}`);
 }
 
-/** Who has failed, and was found to be back at another address: Serf refuses the name for a while. */
+/** The names that have moved when their old process went. Folkmoot keeps a claim until then, and Serf drops it. */
 function movesIn(outputs: readonly Output[], { nodes }: ReferenceSerf) {
   return outputs.flatMap((output) => {
     if (output.kind !== 'fact' || output.fact.kind !== 'node-joined') return [];
     const { name, incarnation, address } = output.fact;
     const known = nodes.get(name);
-    const hasMoved = known?.state === 'failed' && known.ip !== address.ip;
+    const isGone = known?.state === 'failed' || known?.state === 'left';
+    const hasMoved = isGone && known.ip !== address.ip;
     return hasMoved && incarnation > known.incarnation
       ? [{ name, incarnation, ip: address.ip }]
       : [];
@@ -95,6 +96,12 @@ function referred({ nodes, members }: ReferenceSerf) {
     .sort();
 }
 
+const claimBeforeLeave: readonly Said[] = [
+  { kind: 'alive', name: 'x', incarnation: 1, ip: '10.0.0.7' },
+  { kind: 'alive', name: 'x', incarnation: 2, ip: '10.0.0.8' },
+  { kind: 'dead', name: 'x', incarnation: 1, isOwn: true },
+];
+
 it('apart from the safeguards that Folkmoot adds, any messages in any order give the same members as in Serf', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
@@ -114,7 +121,7 @@ it('apart from the safeguards that Folkmoot adds, any messages in any order give
         expect(engine.stats().memberTime).toBe(reference.clock);
       }
     }),
-    { numRuns: cases(3_000) },
+    { numRuns: cases(3_000), examples: [[{ list: claimBeforeLeave }]] },
   );
 });
 

@@ -28,7 +28,7 @@ function netEffect(changes: readonly Change[], kinds: readonly string[], told: s
   return told === undefined ? ['member-join'] : [];
 }
 
-it('a burst yields one event of each kind, which together lead from the list before it to the list after it', () => {
+it('coalesceMembers reports the net effect of a burst, with at most one event of each kind', () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 6, maxLength: 6 });
   const property = fc.property(actions, fc.nat(6), lengths, (story, missed, bursts) => {
     const changes = changesOf(story);
