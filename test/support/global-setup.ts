@@ -24,6 +24,6 @@ export function setup({ vitest }: TestProject): void {
 export function setUpFlagsFor(code: string): string[] {
   const usesAll = /^import \{[^}]*\breleases\b/m.test(code);
   const used = releases.filter((version) => usesAll || code.includes(`'${version}'`));
-  const isLong = /serverProgram\(|support\/kubernetes\/|'newer'/.test(code);
+  const isLong = /serverProgram\(|support\/kubernetes\//.test(code);
   return [...(isLong ? [] : ['--quick']), `--releases=${used.join()}`];
 }

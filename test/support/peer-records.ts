@@ -58,7 +58,8 @@ export function longPeer(id: Release | Server): PeerRecord | undefined {
 
 /** The path of a server's program, or the reason why its tests are skipped. */
 export function serverProgram(id: Server): { binary: string } | { reason: string } {
-  const record = longPeer(id);
+  // Unit tests need no set-up, but load the benchmarks, which ask for Consul.
+  const record = id === 'consul' ? peerRecords.find((one) => one.id === id) : longPeer(id);
   if (record?.status === 'ready' && record.binary !== undefined) return { binary: record.binary };
   return { reason: record?.reason ?? 'not set up' };
 }
