@@ -1,7 +1,9 @@
 /** Decides which instances count for placement, and derives the owners of the partitions from them. */
 
+import { setMember } from '../../model/set-member.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';
-import type { Peer } from './peers.ts';
+import { copiesMax } from './claim.ts';
+import type { Peer, PeerChange } from './peers.ts';
 import { place } from './placement.ts';
 import type { Candidate, Layout } from './placement.ts';
 
@@ -24,7 +26,17 @@ export class Assignment {
   #placed: Owners | undefined;
   #owners: Owners | undefined;
   #copies: number;
+  /** For each value of `copies`, the number of assignees that have it. */
+  readonly #givenCopies = new Uint32Array(copiesMax + 1);
+  /** The keys of the listed instances that own or hold partitions, and of the critical ones among them. */
+  readonly #owning = new Set<string>();
+  readonly #critical = new Set<string>();
+  /** When each running grace period ends, by key. */
+  readonly #graceEnds = new Map<string, number>();
+  /** No grace period ends before this time. */
+  #expiresAt = Infinity;
   #isOutage = false;
+  #isFrozen = false;
 
   constructor(options: Layout & { readonly graceMs: number }) {
     this.#options = options;
@@ -62,29 +74,42 @@ export class Assignment {
     return owners;
   }
 
-  /** Brings the assignment up to date with the listed instances and the time. Returns when the next assignee expires. */
-  update(peers: ReadonlyMap<string, Peer>, now: number, isFrozen: boolean): number {
-    const wasOutage = this.#isOutage;
-    this.#isOutage = this.#areMostCritical(peers);
-    for (const peer of peers.values()) this.#admit(peer);
-    let expiresAt = Infinity;
-    for (const [key, assignee] of this.#assignees) {
-      const peer = peers.get(key);
-      if (peer?.isUsable === true && peer.instance.mode !== 'draining') continue;
-      const isCritical = peer !== undefined && isOnlyCritical(peer);
-      // The instances recover one after the other, so the grace period begins anew when the outage ends.
-      if (isCritical && wasOutage) assignee.awaySince = now;
-      assignee.awaySince ??= now;
-      if (isFrozen || (isCritical && this.#isOutage)) continue;
-      const end = assignee.awaySince + Math.max(this.#options.graceMs, assignee.restartMs);
-      if (now >= end) this.#remove(key);
-      else expiresAt = Math.min(expiresAt, end);
+  /**
+   * Brings the assignment up to date with the changes, which `peers` already contains, and with the time. Returns when to
+   * call it again. Only the start or end of a freeze or an outage makes it read the instances that have not changed.
+   */
+  update(
+    peers: ReadonlyMap<string, Peer>,
+    changes: readonly PeerChange[],
+    now: number,
+    isFrozen: boolean,
+  ): number {
+    for (const { key, now: peer } of changes) {
+      if (this.#isOutage && this.#critical.has(key)) this.#restartGrace(key, now);
+      this.#classify(key, peer);
     }
-    const given = Array.from(this.#assignees.values(), ({ peer }) => peer.claim.copies);
-    const copies = given.length === 0 ? this.#options.copies : Math.max(...given);
+    // Such an outage has a shared cause, such as a database. Moving the data to the rest would only overload it.
+    const isOutage = this.#critical.size > Math.max(1, this.#owning.size / 2);
+    const keys =
+      isOutage === this.#isOutage && isFrozen === this.#isFrozen
+        ? changes.map(({ key }) => key)
+        : new Set([...peers.keys(), ...this.#assignees.keys()]);
+    // The instances recover one after the other, so the grace period begins anew when the outage ends.
+    if (this.#isOutage && !isOutage) for (const key of this.#critical) this.#restartGrace(key, now);
+    this.#isOutage = isOutage;
+    this.#isFrozen = isFrozen;
+    for (const key of keys) {
+      const peer = peers.get(key);
+      if (peer !== undefined) this.#admit(peer);
+      this.#timeAbsence(key, peer, now);
+      this.#classify(key, peer);
+    }
+    if (now >= this.#expiresAt || this.#graceEnds.size === 0) this.#expire(peers, now);
+    const highest = this.#givenCopies.findLastIndex((assignees) => assignees > 0);
+    const copies = highest === -1 ? this.#options.copies : highest;
     if (copies !== this.#copies) this.#forgetPlacement();
     this.#copies = copies;
-    return expiresAt;
+    return this.#expiresAt;
   }
 
   get #placement(): Owners {
@@ -92,13 +117,40 @@ export class Assignment {
     return (this.#placed ??= place([...this.#assignees.values()], layout));
   }
 
-  /** Such an outage has a shared cause, such as a database. Moving the data to the rest would only overload it. */
-  #areMostCritical(peers: ReadonlyMap<string, Peer>): boolean {
-    const owning = [...peers.values()].filter(
-      ({ key, claim }) => this.#assignees.has(key) || claim.held.length > 0,
-    );
-    const critical = owning.filter(isOnlyCritical).length;
-    return critical > 1 && critical > owning.length / 2;
+  #classify(key: string, peer: Peer | undefined): void {
+    const isOwning = peer !== undefined && (this.#assignees.has(key) || peer.claim.held.length > 0);
+    setMember(this.#owning, key, isOwning);
+    setMember(this.#critical, key, isOwning && isOnlyCritical(peer));
+  }
+
+  /** Starts, suspends or ends the grace period of an assignee. */
+  #timeAbsence(key: string, peer: Peer | undefined, now: number): void {
+    const assignee = this.#assignees.get(key);
+    this.#graceEnds.delete(key);
+    if (assignee === undefined) return;
+    if (peer?.isUsable === true && peer.instance.mode !== 'draining') return;
+    assignee.awaySince ??= now;
+    if (this.#isFrozen || (this.#isOutage && peer !== undefined && isOnlyCritical(peer))) return;
+    const end = assignee.awaySince + Math.max(this.#options.graceMs, assignee.restartMs);
+    this.#graceEnds.set(key, end);
+    this.#expiresAt = Math.min(this.#expiresAt, end);
+  }
+
+  #restartGrace(key: string, now: number): void {
+    const assignee = this.#assignees.get(key);
+    if (assignee !== undefined) assignee.awaySince = now;
+  }
+
+  #expire(peers: ReadonlyMap<string, Peer>, now: number): void {
+    this.#expiresAt = Infinity;
+    for (const [key, end] of this.#graceEnds) {
+      if (now < end) {
+        this.#expiresAt = Math.min(this.#expiresAt, end);
+      } else {
+        this.#remove(key);
+        this.#classify(key, peers.get(key));
+      }
+    }
   }
 
   #admit(peer: Peer): void {
@@ -107,6 +159,8 @@ export class Assignment {
     if (assignee !== undefined) {
       const hasDeclines = claim.declined.size + assignee.peer.claim.declined.size > 0;
       if (hasDeclines && assignee.peer !== peer) this.#owners = undefined;
+      this.#countCopies(assignee.peer, -1);
+      this.#countCopies(peer, 1);
       assignee.peer = peer;
     }
     if (peer.instance.mode === 'draining') {
@@ -122,12 +176,22 @@ export class Assignment {
       assignee.restartMs = 0;
       return;
     }
+    if (assignee === undefined) this.#countCopies(peer, 1);
     this.#assignees.set(key, { node, id, weight, zone, peer, awaySince: undefined, restartMs: 0 });
     this.#forgetPlacement();
   }
 
   #remove(key: string): void {
-    if (this.#assignees.delete(key)) this.#forgetPlacement();
+    const assignee = this.#assignees.get(key);
+    if (assignee === undefined) return;
+    this.#assignees.delete(key);
+    this.#graceEnds.delete(key);
+    this.#countCopies(assignee.peer, -1);
+    this.#forgetPlacement();
+  }
+
+  #countCopies({ claim }: Peer, by: 1 | -1): void {
+    (this.#givenCopies[claim.copies] as number) += by;
   }
 
   #forgetPlacement(): void {

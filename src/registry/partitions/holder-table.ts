@@ -2,7 +2,7 @@
 
 import type { ServiceInstance } from '../api.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';
-import type { Peer } from './peers.ts';
+import type { Peer, PeerChange } from './peers.ts';
 
 /** One instance's copy of one partition. */
 export interface Copy {
@@ -18,7 +18,7 @@ const none: readonly never[] = Object.freeze([]);
 export class HolderTable {
   readonly #copies: (readonly Copy[])[];
   readonly #holders: (readonly ServiceInstance[])[];
-  #peers: ReadonlyMap<string, Peer> = new Map();
+  readonly #peers = new Map<string, Peer>();
 
   constructor(count: number) {
     this.#copies = Array.from({ length: count }, () => none);
@@ -40,8 +40,13 @@ export class HolderTable {
     return this.#holders[partition] ?? none;
   }
 
-  /** Replaces the listed instances. Returns the partitions whose usable holders are other processes than before. */
-  update(peers: ReadonlyMap<string, Peer>): readonly number[] {
+  /** Returns the partitions whose usable holders are other processes than before. */
+  update(changes: readonly PeerChange[]): readonly number[] {
+    const peers = this.#peers;
+    for (const { key, now } of changes) {
+      if (now === undefined) peers.delete(key);
+      else peers.set(key, now);
+    }
     const touched = new Map<number, Copy[]>();
     const copiesIn = (partition: number): Copy[] => {
       const copies =
@@ -50,16 +55,15 @@ export class HolderTable {
       touched.set(partition, copies);
       return copies;
     };
-    for (const [key, peer] of this.#peers) {
-      if (peers.get(key) === peer) continue;
+    for (const { before: peer } of changes) {
+      if (peer === undefined) continue;
       for (const partition of [...peer.claim.held, ...peer.claim.surplus]) copiesIn(partition);
     }
-    for (const [key, peer] of peers) {
-      if (this.#peers.get(key) === peer) continue;
+    for (const { now: peer } of changes) {
+      if (peer === undefined) continue;
       for (const one of peer.claim.held) copiesIn(one).push(copyOf(peer, one, false));
       for (const one of peer.claim.surplus) copiesIn(one).push(copyOf(peer, one, true));
     }
-    this.#peers = peers;
     const changed: number[] = [];
     for (const [partition, copies] of touched) {
       const before = this.copiesOf(partition).filter(isUsable);

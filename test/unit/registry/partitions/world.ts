@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BehaviorSubject, NEVER } from 'rxjs';
+import { BehaviorSubject, NEVER, scan } from 'rxjs';
 
 import type { FolkmootError } from '../../../../src/model/error.ts';
 import { partitionsMetaKey } from '../../../../src/model/partitions-meta.ts';
@@ -138,7 +138,8 @@ export class Server {
       registrations: this.#registrations,
       freeze$: this.#freeze,
       ready: async () => {},
-      watch: (_: string, { healthy = true }) => (healthy ? NEVER : this.#listed),
+      watch: (_: string, { healthy = true }) =>
+        healthy ? NEVER : this.#listed.pipe(scan(changesTo, { instances: [] })),
       resolve: (_: string, { healthy = true }) => (healthy ? [] : this.#listed.value.instances),
     } as unknown as Registry;
     this.#freeze.subscribe((freeze) => Object.assign(registry, { freeze }));
@@ -219,4 +220,12 @@ export class Server {
       drain: { value: drain },
     });
   }
+}
+
+type Listed = { readonly instances: readonly ServiceInstance[] };
+
+function changesTo({ instances: before }: Listed, { instances }: Listed) {
+  const added = instances.filter((one) => !before.includes(one));
+  const removed = before.filter((one) => !instances.includes(one));
+  return { instances, added, removed, changed: [], previous: [] };
 }
