@@ -11,6 +11,7 @@ import { formatAddress } from '../model/address.ts';
 import { refuseUnknown } from '../model/known-options.ts';
 import type { Member } from '../model/member.ts';
 import type { MemberEvent } from '../streams/member-events.ts';
+import type { StateObservable } from '../streams/state-observable.ts';
 import { Followers } from './follow.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
 import type { NodeLogger } from './logger.ts';
@@ -18,17 +19,20 @@ import type { NodeLogger } from './logger.ts';
 interface FollowedNode {
   readonly name: string;
   readonly members: ReadonlyMap<string, Member>;
-  readonly members$: Observable<readonly Member[]>;
+  readonly members$: StateObservable<readonly Member[]>;
   readonly member$: Observable<MemberEvent>;
   readonly state$: Observable<LocalNodeState>;
 }
 
 export class MemberFollowers {
   readonly #node: FollowedNode;
+  readonly #changed$: Observable<string>;
   readonly #log: NodeLogger;
   readonly #all = new Set<Following<Member>>();
 
-  constructor(node: FollowedNode, log: NodeLogger) {
+  /** `changed$` emits the name of each member whose record has changed. */
+  constructor(node: FollowedNode, changed$: Observable<string>, log: NodeLogger) {
+    this.#changed$ = changed$;
     this.#node = node;
     this.#log = log;
   }
@@ -36,7 +40,7 @@ export class MemberFollowers {
   follow(follower: Follower<Member>, options: FollowOptions = {}): Following<Member> {
     refuseUnknown('follow', options, ['signal']);
     const followers = new Followers(follower, options, this.#log);
-    const subscription = feed(followers, this.#node);
+    const subscription = feed(followers, this.#node, this.#changed$);
     this.#all.add(followers);
     followers.onStop(() => {
       subscription.unsubscribe();
@@ -51,7 +55,11 @@ export class MemberFollowers {
   }
 }
 
-function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
+function feed(
+  followers: Followers<Member>,
+  node: FollowedNode,
+  changed$: Observable<string>,
+): Subscription {
   const stop = (): void => void followers.stop();
   const subscription = new Subscription();
   subscription.add(
@@ -60,23 +68,25 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // `members$` is not enough, because it emits only one list per batch of changes. If a member fails and recovers
-  // within one batch, that list does not show the failure. `member$` does report the failure.
+  // A member can fail and recover within one batch of changes. Only `member$` shows such a failure.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;
       for (const { name } of members) followers.gone(name);
     }),
   );
-  subscription.add(
-    node.members$.subscribe((members) => {
-      for (const { name } of followers.peers) if (!node.members.has(name)) followers.gone(name);
-      for (const member of members) {
-        const { name, status } = member;
-        if (name === node.name || status === 'failed' || status === 'left') followers.gone(name);
-        else followers.present(name, formatAddress(member), member);
-      }
-    }),
-  );
+  const touched = new Set(node.members.keys());
+  const review = (): void => {
+    for (const name of touched) {
+      const member = name === node.name ? undefined : node.members.get(name);
+      if (member === undefined || member.status === 'failed' || member.status === 'left')
+        followers.gone(name);
+      else followers.present(name, formatAddress(member), member);
+    }
+    touched.clear();
+  };
+  subscription.add(changed$.subscribe((name) => touched.add(name)));
+  subscription.add(node.members$.onChange(review));
+  review();
   return subscription;
 }

@@ -132,7 +132,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     this.#parts = parts;
     this.#options = options;
     this.#projection = projection;
-    this.#followers = new MemberFollowers(this, options.logger);
+    this.#followers = new MemberFollowers(this, projection.view.changed$, options.logger);
     this.#commands = commands;
     this[internals] = internalsOfParts(parts);
     const { interfaces } = options.host;

@@ -11,7 +11,7 @@ import { shuffle } from '../../model/random.ts';
 import { rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChannelInstances } from './channel-instances.ts';
-import { Connections, endpointOf } from './connections.ts';
+import { Connections, endpointOf, queued } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
 import type { RealSubchannel, Subchannel } from './grpc-internals.ts';
 import { WatchedCall } from './watched-call.ts';
@@ -79,6 +79,9 @@ class LossBalancer implements experimental.LoadBalancer {
   >();
   /** The current picker of the inner balancer. */
   #picker: experimental.Picker | undefined;
+  /** Gives the channel the current picker, which makes it try its queued calls again. */
+  #publish: () => void = () => undefined;
+  #isCatchingUp = false;
   /** Selects this channel's part of a service that is too large for the inner balancer. */
   #subsetKey: string | undefined;
   #subset: readonly ServiceInstance[] | undefined;
@@ -94,7 +97,9 @@ class LossBalancer implements experimental.LoadBalancer {
       },
       updateState: (state, picker, error) => {
         this.#picker = picker;
-        helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
+        this.#publish = () =>
+          helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
+        this.#publish();
       },
     });
     this.#connections = new Connections(childHelper);
@@ -105,6 +110,7 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
+    if (endpoints.ok) this.#channel = options[instancesKey] as ChannelInstances | undefined;
     if (!endpoints.ok || endpoints.value.length === 0) {
       // `pick_first` would keep calling the instance that it has picked.
       this.destroy();
@@ -112,7 +118,7 @@ class LossBalancer implements experimental.LoadBalancer {
       if (!endpoints.ok) this.#connections.fail(endpoints.error.details);
       return true;
     }
-    const channel = (this.#channel = options[instancesKey] as ChannelInstances | undefined);
+    const channel = this.#channel;
     if (channel === undefined)
       return this.#inner.updateAddressList(endpoints, inner, options, note);
     channel.isConnected = (instance) => this.#connections.ready.has(addressOf(instance));
@@ -150,6 +156,7 @@ class LossBalancer implements experimental.LoadBalancer {
   #pick(picker: experimental.Picker, args: experimental.PickArgs): experimental.PickResult {
     const channel = this.#channel;
     if (channel === undefined) return picker.pick(args);
+    if (this.#catchUp(channel)) return queued;
     if (channel.takesTurns) return this.#pickInTurn(channel, args) ?? picker.pick(args);
     const picked = bestPick(picker, args, channel);
     const { subchannel } = picked;
@@ -158,6 +165,21 @@ class LossBalancer implements experimental.LoadBalancer {
       ...picked,
       subchannel: this.#watched.get(subchannel) ?? this.#watch(subchannel, channel),
     };
+  }
+
+  /**
+   * No call may use an outdated list. Applies a delayed update, and returns whether calls must wait for the resolver's
+   * report of it, which takes one microtask.
+   */
+  #catchUp({ updates }: ChannelInstances): boolean {
+    if (updates.flush()) {
+      this.#isCatchingUp = true;
+      void Promise.resolve().then(() => {
+        this.#isCatchingUp = false;
+        this.#publish();
+      });
+    }
+    return this.#isCatchingUp;
   }
 
   #pickInTurn(
@@ -182,6 +204,7 @@ class LossBalancer implements experimental.LoadBalancer {
 
   /** Asks the picker up to once for each instance, because a balancer of grpc-js does not list its connections. */
   #hasAlternative(channel: ChannelInstances): boolean {
+    channel.updates.flush();
     const args = { metadata: new Metadata(), extraPickInfo: {} };
     return channel.instances.some(() => {
       const instance = channel.at(this.#picker?.pick(args).subchannel?.getAddress() ?? '');

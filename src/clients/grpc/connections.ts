@@ -8,10 +8,14 @@ import type { ChannelOptions } from '@grpc/grpc-js';
 
 import { shuffle } from '../../model/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { inNextTurn } from '../../system/next-turn.ts';
 
 const { CONNECTING, IDLE, READY, TRANSIENT_FAILURE } = connectivityState;
 
-const queued: experimental.PickResult = {
+/** Opening a connection takes grpc-js up to a millisecond, and thousands of instances can appear at once. */
+export const connectsPerTurnMax = 8;
+
+export const queued: experimental.PickResult = {
   pickResultType: experimental.PickResultType.QUEUE,
   subchannel: null,
   status: null,
@@ -27,6 +31,9 @@ export class Connections {
   #rotation = this.#ready.values();
   #lastError = '';
   #isUpdating = false;
+  /** Each of these opens a connection that the latest update has asked for. */
+  #connects: (() => void)[] = [];
+  #isTurnDue = false;
 
   constructor(helper: experimental.ChannelControlHelper) {
     this.#helper = helper;
@@ -46,11 +53,11 @@ export class Connections {
     for (const address of this.#leaves.keys()) if (!byAddress.has(address)) this.#remove(address);
     const added = [...byAddress.keys()].filter((address) => !this.#leaves.has(address));
     // The first connection gets the first calls, so it should differ between clients.
-    for (const address of shuffle(added, Math.random)) {
-      this.#add(address, byAddress.get(address) as ServiceInstance, options, note);
-    }
-    this.#isUpdating = false;
-    this.#publish();
+    this.#connects = shuffle(added, Math.random).map(
+      (address) => () =>
+        this.#add(address, byAddress.get(address) as ServiceInstance, options, note),
+    );
+    this.#connectSome();
   }
 
   /** Makes calls fail with `UNAVAILABLE`, unless they wait for the channel to be ready. */
@@ -60,7 +67,21 @@ export class Connections {
   }
 
   destroy(): void {
+    this.#connects = [];
     for (const address of this.#leaves.keys()) this.#remove(address);
+  }
+
+  #connectSome(): void {
+    this.#isUpdating = true;
+    for (const connect of this.#connects.splice(0, connectsPerTurnMax)) connect();
+    this.#isUpdating = false;
+    this.#publish();
+    if (this.#connects.length === 0 || this.#isTurnDue) return;
+    this.#isTurnDue = true;
+    inNextTurn(() => {
+      this.#isTurnDue = false;
+      if (this.#connects.length > 0) this.#connectSome();
+    });
   }
 
   #add(address: string, instance: ServiceInstance, options: ChannelOptions, note: string): void {
@@ -90,7 +111,7 @@ export class Connections {
   }
 
   #publish(): void {
-    if (this.#failed.size === this.#leaves.size) {
+    if (this.#failed.size === this.#leaves.size + this.#connects.length) {
       this.fail(`round_robin: No connection established. Last error: ${this.#lastError}`);
       return;
     }

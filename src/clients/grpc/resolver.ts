@@ -24,7 +24,7 @@ import { SilenceWatch } from '../liveness/silence-watch.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseChoice } from '../../model/parse-option.ts';
-import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
+import type { ChangeSet, ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
 import { endpointOf } from './connections.ts';
@@ -200,6 +200,7 @@ class ServiceResolver implements experimental.Resolver {
   destroy(): void {
     this.#reports += 1;
     this.#latest = undefined;
+    this.#parts.channel.updates.cancel();
     this.#subscription?.unsubscribe();
     this.#subscription = undefined;
   }
@@ -212,18 +213,26 @@ class ServiceResolver implements experimental.Resolver {
         registry.watch(service, { ...watchOptions(options), ...(tag !== undefined && { tag }) }),
       );
       this.#subscription = combineLatest(watches).subscribe((changes) => {
-        const meant = meaningOf(name, registry).service;
-        const usable = changes.find(({ service }) => service === meant)?.instances ?? [];
-        const { instances, whyEmpty } = narrowed(usable, this.#parts);
-        const isChanged = !isSame(this.#latest, instances) || whyEmpty !== this.#whyEmpty;
-        [this.#latest, this.#whyEmpty] = [instances, whyEmpty];
-        channel.instances = instances;
-        if (isChanged) this.#reportLater();
+        const size = changes.reduce((sum, { instances }) => sum + instances.length, 0);
+        channel.updates.run(size, () => this.#update(name, changes));
       });
+      // A call has woken the channel, and waits for the first list.
+      channel.updates.flush();
     } catch (error) {
       // The target is not a valid service name.
       this.#failLater(errorMessage(error));
     }
+  }
+
+  #update(name: ServiceName, changes: readonly ChangeSet[]): void {
+    const { registry, channel } = this.#parts;
+    const meant = meaningOf(name, registry).service;
+    const usable = changes.find(({ service }) => service === meant)?.instances ?? [];
+    const { instances, whyEmpty } = narrowed(usable, this.#parts);
+    const isChanged = !isSame(this.#latest, instances) || whyEmpty !== this.#whyEmpty;
+    [this.#latest, this.#whyEmpty] = [instances, whyEmpty];
+    channel.instances = instances;
+    if (isChanged) this.#reportLater();
   }
 
   /** Reports the instances asynchronously, because grpc-js forbids reporting from inside `updateResolution`. */

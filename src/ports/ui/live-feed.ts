@@ -5,6 +5,7 @@ import type { ServerResponse } from 'node:http';
 import { auditTime, interval, merge, Subscription, tap } from 'rxjs';
 
 import { internalsOf } from '../../node/internals.ts';
+import { Pacer } from '../../system/pacer.ts';
 import { LivePage } from './live-page.ts';
 import { Picture } from './picture.ts';
 import type { PictureSources } from './picture.ts';
@@ -52,11 +53,14 @@ export class LiveFeed {
     const picture = new Picture(this.#sources);
     const changed$ = merge(
       internalsOf(node).feed.members$.pipe(tap((name) => picture.touchNode(name))),
-      registry.changed$.pipe(tap((services) => picture.touchServices(services.keys()))),
+      registry.changed$.pipe(tap((services) => picture.touchServices(services))),
       registry.freeze$,
     );
     const due$ = merge(changed$.pipe(auditTime(gatherMs)), interval(beatMs));
-    this.#subscription = due$.subscribe(() => this.#tell(picture.changes()));
+    const pacer = new Pacer();
+    const tell = (): void => this.#tell(picture.changes());
+    this.#subscription = due$.subscribe(() => pacer.run(picture.touchedSize, tell));
+    this.#subscription.add(() => pacer.cancel());
     return picture;
   }
 

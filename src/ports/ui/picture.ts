@@ -1,11 +1,13 @@
 /** The cluster as the web page shows it: the full state, and the changes since the last message. */
 
 import { Timeline } from '../../journal/timeline.ts';
+import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import { nameKey, nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { statusOfInstances } from '../../registry/partitions/status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { InstanceChange, ServiceChanges } from '../../registry/view/service-index.ts';
 import type {
   AllMessage,
   ChangesMessage,
@@ -30,9 +32,10 @@ const latestMax = 200;
 export class Picture {
   readonly #sources: PictureSources;
   readonly #touchedNodes = new Set<string>();
+  /** The latest change of each instance since the last message. */
+  readonly #touchedInstances = new Map<string, InstanceChange>();
+  /** The changed services that have or had partitions. */
   readonly #touchedServices = new Set<string>();
-  /** The instances last sent to the web page, by service. Instances are immutable, so `===` detects changes. */
-  readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
   /** The services that the web page knows to have partitions. */
   readonly #partitioned = new Set<string>();
 
@@ -43,17 +46,29 @@ export class Picture {
     this.#sources = sources;
     this.#timeline = new Timeline(sources.node.journal, sources.node.name);
     this.#latest = this.#timeline.read().slice(-latestMax);
-    for (const service of this.#services) {
-      this.#told.set(service, new Set(this.#instancesOf(service)));
-    }
+  }
+
+  /** The number of instances that {@link changes} would read now for the status of partitions. */
+  get touchedSize(): number {
+    return [...this.#touchedServices].reduce(
+      (sum, name) => sum + this.#instancesOf(name).length,
+      0,
+    );
   }
 
   touchNode(name: string): void {
     this.#touchedNodes.add(name);
   }
 
-  touchServices(names: Iterable<string>): void {
-    for (const name of names) this.#touchedServices.add(nameKey(name));
+  touchServices(services: ServiceChanges): void {
+    for (const [service, changes] of services) {
+      for (const change of changes) {
+        const { node, id, meta } = (change.now ?? change.before) as ServiceInstance;
+        this.#touchedInstances.set(JSON.stringify([service, node, id]), change);
+        if (partitionsMetaKey in meta || this.#partitioned.has(service))
+          this.#touchedServices.add(service);
+      }
+    }
   }
 
   all(): AllMessage {
@@ -117,24 +132,12 @@ export class Picture {
   #instanceChanges(): Pick<ChangesMessage, 'instances' | 'goneInstances'> {
     const instances: ShownInstance[] = [];
     const goneInstances: InstanceKey[] = [];
-    for (const service of this.#touchedServices) {
-      const before = this.#told.get(service) ?? new Set<ServiceInstance>();
-      const after = new Set(this.#instancesOf(service));
-      const changed = [...after].filter((instance) => !before.has(instance));
-      instances.push(...changed.map(shownInstance));
-      const replaced = new Set(changed.map(placeOf));
-      for (const instance of before) {
-        const isGone = !after.has(instance) && !replaced.has(placeOf(instance));
-        if (isGone) goneInstances.push(keyOf(instance));
-      }
-      if (after.size === 0) this.#told.delete(service);
-      else this.#told.set(service, after);
+    for (const { before, now } of this.#touchedInstances.values()) {
+      if (now === undefined) goneInstances.push(keyOf(before as ServiceInstance));
+      else instances.push(shownInstance(now));
     }
+    this.#touchedInstances.clear();
     this.#touchedServices.clear();
     return { instances, goneInstances };
   }
-}
-
-function placeOf({ node, id }: ServiceInstance): string {
-  return JSON.stringify([node, id]);
 }

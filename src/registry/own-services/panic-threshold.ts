@@ -7,11 +7,13 @@
  * requests from one that works.
  */
 
-import { withoutLongGone } from '../../model/long-gone.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { RegistryView } from '../registry-parts.ts';
 import type { Registrations } from './registrations.ts';
+
+/** The instances of a service that matter here. Every server keeps them, so a change must not read the whole service. */
+type Groups = Readonly<Record<'own' | 'serving' | 'healthy', Set<ServiceInstance>>>;
 
 export function followPanicThreshold(
   self: string,
@@ -20,22 +22,32 @@ export function followPanicThreshold(
 ): void {
   const isOwn = (one: ServiceInstance | undefined): boolean =>
     one?.node === self && one.checks.length > 0;
+  const add = ({ own, serving, healthy }: Groups, instance: ServiceInstance): void => {
+    if (isOwn(instance)) own.add(instance);
+    if (instance.mode === 'serving' && instance.isLongGone !== true) serving.add(instance);
+    if (isHealthy(instance)) healthy.add(instance);
+  };
   /** The services of which this node has an instance with checks. */
-  const followed = new Set<string>();
+  const followed = new Map<string, Groups>();
   view.changed$.subscribe((services) => {
     for (const [service, changes] of services) {
-      if (service !== nodeRecordService && changes.some(({ now }) => isOwn(now)))
-        followed.add(service);
-      if (!followed.has(service)) continue;
-      const instances = withoutLongGone(view.index.instancesOf(service));
-      const serving = instances.filter(({ mode }) => mode === 'serving').length;
-      const healthy = instances.filter(isHealthy).length;
-      const own = instances.filter(isOwn);
-      if (own.length === 0) followed.delete(service);
+      let groups = followed.get(service);
+      if (groups === undefined) {
+        if (service === nodeRecordService || !changes.some(({ now }) => isOwn(now))) continue;
+        groups = { own: new Set(), serving: new Set(), healthy: new Set() };
+        followed.set(service, groups);
+        for (const instance of view.index.instancesOf(service)) add(groups, instance);
+      }
+      const { own, serving, healthy } = groups;
+      for (const { before, now } of changes) {
+        if (before !== undefined) for (const group of [own, serving, healthy]) group.delete(before);
+        if (now !== undefined) add(groups, now);
+      }
+      if (own.size === 0) followed.delete(service);
       for (const instance of own) {
-        const others = healthy - Number(isHealthy(instance));
+        const others = healthy.size - Number(healthy.has(instance));
         // Without a second instance that takes requests, nothing tells overload from a hang.
-        registrations.setNeeded(instance.id, serving > 1 && others === 0);
+        registrations.setNeeded(instance.id, serving.size > 1 && others === 0);
       }
     }
   });

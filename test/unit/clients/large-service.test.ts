@@ -1,18 +1,18 @@
 /** Clients of a service with more than a thousand instances. The connections are counted, but not opened. */
 // @module-tag long
 
-import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { Pool } from 'undici';
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { innerEndpointsMax } from '../../../src/clients/grpc/balancer.ts';
-import { folkmootResolver } from '../../../src/clients/grpc/resolver.ts';
-import type { ResolverOptions } from '../../../src/clients/grpc/resolver.ts';
+import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
+import { channelOf } from './grpc-channel.ts';
 
-afterEach(() => vi.restoreAllMocks());
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
 const size = 1_100;
 const ignore = (): void => undefined;
@@ -54,76 +54,35 @@ describe('the pools of undici', () => {
   });
 });
 
-/** Joins the resolver to its balancer as a channel does. Each subchannel is ready at once. */
-async function channelOf(registry: FakeRegistry, options: ResolverOptions = {}) {
-  const created: string[] = [];
-  const released: string[] = [];
-  let picker: experimental.Picker | undefined;
-  const balancer = new experimental.ChildLoadBalancerHandler({
-    createSubchannel: (target) => {
-      const address = experimental.subchannelAddressToString(target);
-      created.push(address);
-      return readySubchannel(address, () => released.push(address));
-    },
-    updateState: (_state, latest) => (picker = latest),
-    requestReresolution: ignore,
-    addChannelzChild: ignore,
-    removeChannelzChild: ignore,
-  });
-  const listener: experimental.ResolverListener = (endpoints, attributes, config, note) => {
-    const chosen =
-      config?.ok && experimental.selectLbConfigFromList(config.value.loadBalancingConfig);
-    return !!chosen && balancer.updateAddressList(endpoints, chosen, attributes, note);
-  };
-  const Resolver = folkmootResolver(registry.asRegistry(), options);
-  const resolver = new Resolver({ path: 'log' }, listener, {});
-  onTestFinished(() => resolver.destroy());
-  resolver.updateResolution();
-  await Promise.resolve();
-  const pick = () => picker?.pick({} as never).subchannel?.getAddress();
-  return {
-    balancer,
-    created,
-    released,
-    picked: () => new Set(Array.from({ length: 2 * size }, pick)),
-  };
-}
-
-function readySubchannel(address: string, unref: () => void): experimental.SubchannelInterface {
-  const subchannel: object = {
-    getAddress: () => address,
-    getConnectivityState: () => connectivityState.READY,
-    getRealSubchannel: () => subchannel,
-    isHealthy: () => true,
-    ref: ignore,
-    unref,
-    getChannelzRef: ignore,
-    addConnectivityStateListener: ignore,
-    removeConnectivityStateListener: ignore,
-    addHealthStateWatcher: ignore,
-    removeHealthStateWatcher: ignore,
-  };
-  return subchannel as experimental.SubchannelInterface;
-}
-
 describe.each([{}, { loadBalancer: 'round_robin' }] as const)(
   'a gRPC channel with %j',
   (options) => {
     it('calls every instance, and releases all connections at its end', async () => {
-      const { balancer, picked, released } = await channelOf(largeRegistry(), options);
-      expect(picked().size).toBe(size);
+      const { balancer, picked, released } = await channelOf(largeRegistry().asRegistry(), options);
+      await vi.runAllTimersAsync();
+      expect((await picked(2 * size)).size).toBe(size);
       balancer.destroy();
       expect(released).toHaveLength(size);
     });
 
+    it('opens only a few connections in one turn, and no more after its end', async () => {
+      const { balancer, created } = await channelOf(largeRegistry().asRegistry(), options);
+      balancer.destroy();
+      await vi.runAllTimersAsync();
+      expect(created).toHaveLength(connectsPerTurnMax);
+    });
+
     it('touches only the connections that a change concerns', async () => {
       const registry = largeRegistry();
-      const { created, released, picked } = await channelOf(registry, options);
+      const { created, released, picked } = await channelOf(registry.asRegistry(), options);
+      await vi.runAllTimersAsync();
       registry.remove(7);
       registry.add(instanceAt({ port: 9_000 }));
-      await Promise.resolve();
+      await vi.runAllTimersAsync();
       expect([created.slice(size), released]).toEqual([['127.0.0.1:9000'], ['127.0.0.1:7']]);
-      expect(picked()).toEqual(new Set(registry.instances.map(({ port }) => `127.0.0.1:${port}`)));
+      expect(await picked(2 * size)).toEqual(
+        new Set(registry.instances.map(({ port }) => `127.0.0.1:${port}`)),
+      );
     });
   },
 );
@@ -131,8 +90,8 @@ describe.each([{}, { loadBalancer: 'round_robin' }] as const)(
 it('gRPC channels with pick_first get stable subsets that differ, and each warns once', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(ignore);
   const registry = largeRegistry();
-  const a = await channelOf(registry, { loadBalancer: 'pick_first' });
-  const b = await channelOf(registry, { loadBalancer: 'pick_first' });
+  const a = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
+  const b = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
   expect(a.created).toHaveLength(innerEndpointsMax);
   expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
   const used = new Set(a.created);

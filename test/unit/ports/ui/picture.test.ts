@@ -9,7 +9,7 @@ const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });
 
 it('the live feed sends only the changed and the removed instances of a service', () => {
-  let instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
+  const instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
   const sources = {
     node: { name: 'n0', members: new Map(), journal: new Journal() },
     registry: {
@@ -23,13 +23,17 @@ it('the live feed sends only the changed and the removed instances of a service'
   const picture = new Picture(sources);
   expect(picture.all().instances).toHaveLength(1_000);
 
-  instances = [web('n0', 81), ...instances.slice(1, -1)];
-  picture.touchServices(['web']);
+  const changes = [
+    { before: instances[0], now: undefined },
+    { before: undefined, now: web('n0', 81) },
+    { before: instances[999], now: undefined },
+  ];
+  picture.touchServices(new Map([['web', changes]]));
+  expect(picture.touchedSize).toBe(0);
   const { instances: changed, goneInstances } = picture.changes();
   expect(changed.map(({ node, address }) => [node, address])).toEqual([['n0', '10.0.0.1:81']]);
   expect(goneInstances).toEqual([['web', 'n999', 'web']]);
 
-  picture.touchServices(['web']);
   expect(picture.changes()).toMatchObject({ instances: [], goneInstances: [] });
 });
 
