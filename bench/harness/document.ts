@@ -57,7 +57,7 @@ function sectionOf(documented: Documented, setting: string): string {
   const otherwise = differenceOf(environment, setting);
   return [
     `${headOf(scenario)}${scenario.about} (\`${scenario.name}\`, ${result.repeats} run${result.repeats === 1 ? '' : 's'}${otherwise})`,
-    pageTableOf(scenario, result),
+    scenario.table?.(result) ?? pageTableOf(scenario, result),
     ...result.failures.map((text) => `This run broke off, and is not counted: \`${text}\`.`),
   ].join('\n\n');
 }

@@ -1,6 +1,6 @@
 /** What processes cost, as the kernel counts it: CPU time and memory. Linux. */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, readdirSync } from 'node:fs';
 
 /** CPU time of a process so far, all threads, in milliseconds; to the microsecond, unlike `/proc/…/stat`. */
 export function cpuMs(pid: number): number {
@@ -14,6 +14,33 @@ export function cpuMs(pid: number): number {
 export function threadCpuMs(pid: number, task = pid): number {
   const [onCpuNs = '0'] = readFileSync(`/proc/${pid}/task/${task}/schedstat`, 'utf8').split(' ');
   return Number(onCpuNs) / 1e6;
+}
+
+/** Whether the main thread of a process runs, or waits for a core. */
+export function isRunnable(pid: number): boolean {
+  return readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') R ');
+}
+
+/** Measures the most CPU time of this thread between two ticks of a 10 ms timer. The result ends that, and returns it. */
+export function watchStalls(): () => number {
+  // The file stays open, because the cost of each tick is part of what a benchmark measures.
+  const file = openSync('/proc/thread-self/schedstat', 'r');
+  const text = Buffer.alloc(64);
+  const usedMs = (): number =>
+    parseInt(text.toString('latin1', 0, readSync(file, text, 0, text.length, 0)), 10) / 1e6;
+  let [last, longest] = [usedMs(), 0];
+  const tick = (): void => {
+    const now = usedMs();
+    longest = Math.max(longest, now - last);
+    last = now;
+  };
+  const timer = setInterval(tick, 10);
+  return () => {
+    tick();
+    clearInterval(timer);
+    closeSync(file);
+    return longest;
+  };
 }
 
 export interface Memory {

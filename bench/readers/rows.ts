@@ -87,7 +87,7 @@ async function page(scene: Scene): Promise<Costs> {
   return changeCost(scene, nextInstances).finally(() => input.destroy());
 }
 
-async function open(scene: Scene, path: string): Promise<IncomingMessage> {
+export async function open(scene: Scene, path: string): Promise<IncomingMessage> {
   const request = get({ host: '127.0.0.1', port: scene.addresses.http, path });
   const [response] = (await once(request, 'response')) as [IncomingMessage];
   if (response.statusCode !== 200) throw new Error(`${path} gave ${response.statusCode}`);

@@ -6,22 +6,14 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { capabilityKey, capabilityOf } from '../../src/catalogue/capability.ts';
-import type { OwnerDelta } from '../../src/model/catalogue-message.ts';
-import { codec } from '../../src/wire/codec.ts';
-import { encodeServiceRecord } from '../../src/wire/service-record.ts';
 import { Child } from '../../test/support/child.ts';
-import { recordOf } from '../../test/support/service-record.ts';
 import { pause } from '../harness/pause.ts';
-import { crowdName, sendOnStream, startCrowd } from '../rpc/crowd.ts';
-import type { Crowd } from '../rpc/crowd.ts';
-import { threadCpuMs } from '../harness/usage.ts';
+import { isRunnable, threadCpuMs } from '../harness/usage.ts';
+import { Fleet } from './fleet.ts';
 import type { Requests } from './subject.ts';
 
 const loader = new URL('../load-typescript.mjs', import.meta.url).href;
 const program = fileURLToPath(new URL('subject.ts', import.meta.url));
-const epoch = 1_700_000_000_000;
-const ownersPerStream = 500;
 
 const servers = {
   http: createHttpServer({ keepAliveTimeout: 120_000 }, (_, response) => response.end()),
@@ -36,34 +28,47 @@ const servers = {
 export class Scene implements AsyncDisposable {
   /** What the instances speak on new connections. */
   protocol: keyof typeof servers = 'http';
-  addresses = { gossip: '', dns: 0, http: 0 };
-  readonly #child = new Child({
-    command: process.execPath,
-    args: ['--expose-gc', '--import', loader, program],
-    ipc: true,
-  });
+  addresses = { dns: 0, http: 0 };
+  /** The number of connections that the instances have accepted. */
+  connections = 0;
+  readonly fleet: Fleet;
+  readonly #member = startSubject();
+  /** The process that is asked and measured. */
+  #child = this.#member;
   /** Only a wildcard lets one listener serve thousands of loopback addresses. */
   readonly #listener = createServer({ noDelay: true }, (socket) => {
+    this.connections += 1;
     if (socket.localAddress?.startsWith('127.')) servers[this.protocol].emit('connection', socket);
     else socket.destroy();
   });
-  readonly #versions: number[];
-  #crowd: Crowd | undefined;
   #changes = 0;
 
-  constructor(size: number) {
-    this.#versions = Array.from({ length: size }, () => 0);
+  constructor(metaOf: (member: number) => Readonly<Record<string, string>> = () => ({})) {
+    this.fleet = new Fleet((member, version) => ({
+      port: (this.#listener.address() as AddressInfo).port,
+      tags: ['v2'],
+      meta: new Map(Object.entries({ build: `${version}`, ...metaOf(member) })),
+      zone: 'abc'.charAt(member % 3),
+      checks: [{ name: 'http', status: 'passing' }],
+    }));
   }
 
-  async start(): Promise<void> {
-    const size = this.#versions.length;
-    await once(this.#listener.listen({ host: '0.0.0.0', port: 0, backlog: size }), 'listening');
-    this.#crowd = await startCrowd(size, { [capabilityKey]: capabilityOf(epoch) });
-    this.addresses = await this.ask('addresses');
-    await this.#crowd.join(this.addresses.gossip);
-    const deltas = this.#versions.map((_, member) => this.#deltaOf(member, 'passing'));
-    while (deltas.length > 0) await this.#send(deltas.splice(0, ownersPerStream));
+  async start(size: number): Promise<void> {
+    await once(this.#listener.listen({ host: '0.0.0.0', port: 0, backlog: 10_000 }), 'listening');
+    await this.fleet.start(await this.ask('gossipPort'));
+    await this.fleet.join(size);
     await this.ask('healthy', size);
+  }
+
+  async openPorts(): Promise<void> {
+    this.addresses = await this.ask('openPorts');
+  }
+
+  /** From now on, measures a second process, which observes the first. */
+  async measureObserver(): Promise<void> {
+    const address = await this.ask('serveRpc');
+    this.#child = startSubject();
+    await this.ask('observe', address);
   }
 
   async ask<Name extends keyof Requests>(
@@ -79,10 +84,10 @@ export class Scene implements AsyncDisposable {
 
   /** Lets the check of one instance fail, or pass again. Resolves when the process knows of it. */
   async change(): Promise<void> {
-    const size = this.#versions.length;
+    const { size } = this.fleet;
     const isFailure = this.#changes % 2 === 0;
     const member = (this.#changes++ >> 1) % size;
-    await this.#send([this.#deltaOf(member, isFailure ? 'critical' : 'passing')]);
+    await this.fleet.setStatus(member, isFailure ? 'critical' : 'passing');
     await this.ask('healthy', isFailure ? size - 1 : size);
   }
 
@@ -95,35 +100,22 @@ export class Scene implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#child.kill();
-    await this.#crowd?.[Symbol.asyncDispose]();
+    await this.#member.kill();
+    this.fleet.close();
     this.#listener.close();
   }
 
   async #idle(): Promise<number> {
+    const { pid = 0 } = this.#child.process;
     for (let before = -Infinity; ; await pause(10)) {
-      const now = threadCpuMs(this.#child.process.pid ?? 0);
-      if (now - before < 0.5) return now;
+      const now = threadCpuMs(pid);
+      if (now - before < 0.5 && !isRunnable(pid)) return now;
       before = now;
     }
   }
+}
 
-  #send(deltas: readonly OwnerDelta[]): Promise<void> {
-    const payload = codec.encodeSerf({ kind: 'catalogue-deltas', deltas });
-    return sendOnStream(this.addresses.gossip, { kind: 'user', payload });
-  }
-
-  #deltaOf(member: number, status: 'passing' | 'critical'): OwnerDelta {
-    const from = this.#versions[member] ?? 0;
-    const version = (this.#versions[member] = from + 1);
-    const record = recordOf('web', {
-      address: `127.1.${member >> 7}.${1 + (member & 127)}`,
-      port: (this.#listener.address() as AddressInfo).port,
-      tags: ['v2'],
-      meta: new Map([['build', `${version}`]]),
-      zone: 'abc'.charAt(member % 3),
-      checks: [{ name: 'http', status }],
-    });
-    const entries = [{ id: 'web', version, time: 1, body: encodeServiceRecord(record) }];
-    return { owner: crowdName(member), epoch, from, to: version, entries };
-  }
+function startSubject(): Child {
+  const args = ['--expose-gc', '--import', loader, program];
+  return new Child({ command: process.execPath, args, ipc: true });
 }

@@ -3,24 +3,53 @@
 import { createNode, formatAddress } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { serveDns } from 'folkmoot/dns';
+import { createObserver } from 'folkmoot/observer';
+import type { ClusterObserver } from 'folkmoot/observer';
 import { createRegistry } from 'folkmoot/registry';
+import { serveRpc } from 'folkmoot/rpc';
 import { filter, firstValueFrom } from 'rxjs';
+import { watchStalls } from '../harness/usage.ts';
+import { followers } from './followers.ts';
 import { readers } from './readers.ts';
 import type { Reader } from './readers.ts';
+
+/** The other members' instances, and the members that have left or failed. */
+export interface Census {
+  readonly instances: number;
+  readonly gone: number;
+}
 
 const listen = '127.0.0.1:0';
 const node = await createNode({ name: 'real', bind: listen, logger: false });
 const registry = await createRegistry(node, { zone: 'a' });
-const dns = await serveDns(node, { listen });
-const http = await serveConsulHttp(node, { listen });
 let reader: Reader | undefined;
+let observer: ClusterObserver | undefined;
+let endStalls = (): number => 0;
 
 const requests = {
-  addresses: () => ({
-    gossip: formatAddress(node.address),
-    dns: dns.address.port,
-    http: http.address.port,
+  gossipPort: () => node.address.port,
+  openPorts: async () => ({
+    dns: (await serveDns(node, { listen })).address.port,
+    http: (await serveConsulHttp(node, { listen })).address.port,
   }),
+  serveRpc: async () => formatAddress((await serveRpc(node, { listen })).address),
+  async observe(address: string) {
+    observer = await createObserver({ address, logger: false });
+    observer.registry.watch('web').subscribe();
+  },
+  async follow(name: string) {
+    await followers[name]?.(registry, node);
+  },
+  has({ instances, gone }: Census) {
+    const listed = (observer?.registry ?? registry).services.get('web')?.instances;
+    if (listed !== instances + registry.registrations.size) return false;
+    const members = [...(observer ?? node).members.values()];
+    return members.filter(({ goneSince }) => goneSince !== undefined).length === gone;
+  },
+  beginStalls() {
+    endStalls = watchStalls();
+  },
+  endStalls: () => endStalls(),
   async healthy(count: number) {
     await firstValueFrom(
       registry.services$.pipe(filter((all) => all.get('web')?.healthy === count)),
