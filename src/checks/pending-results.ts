@@ -29,6 +29,8 @@ export class PendingResults {
   readonly #clock: TimerFunctions;
   readonly #publish: (id: string) => Promise<unknown>;
   readonly #pending = new Map<RunningCheck, Pending>();
+  /** For each check, the publication of its latest status. */
+  readonly #publications = new WeakMap<RunningCheck, Promise<unknown>>();
   /** Whether the main thread stores results. Until it first asks for results, nothing is delayed. */
   #isStored = false;
   #arrival: Deferred | undefined;
@@ -45,7 +47,7 @@ export class PendingResults {
     const result = { id, check: check.spec.name, status, output };
     if (!this.#isStored) {
       check.show(status);
-      void this.#publish(id);
+      this.#publications.set(check, this.#publish(id));
       return;
     }
     // Publish a status that is still pending, or a check that flaps faster than the disk writes would never change. But do
@@ -54,13 +56,15 @@ export class PendingResults {
     const isWorse = severity[status] > severity[check.summary.status];
     const waitMs = isWorse ? worseDelayMsMax : betterDelayMsMax;
     const timer = this.#clock.setTimeout(() => void this.#release(check), waitMs);
-    this.#pending.set(check, { result, timer, published: new Deferred(), isTaken: false });
+    const published = new Deferred<unknown>();
+    this.#publications.set(check, published.promise);
+    this.#pending.set(check, { result, timer, published, isTaken: false });
     this.#arrival?.resolve();
   }
 
   /** Resolves when the latest status of the check is published. */
   async published(check: RunningCheck): Promise<void> {
-    await this.#pending.get(check)?.published.promise;
+    await this.#publications.get(check);
   }
 
   /** Waits until at least one result is pending, and returns all pending results. */

@@ -281,7 +281,6 @@ export class Registrar {
     }
     running.report({ status, output });
     await this.#results.published(running);
-    await registered.announced;
     return done;
   }
 

@@ -5,6 +5,7 @@ import type { Server } from 'node:net';
 import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { isObject } from '../model/is-object.ts';
 import { checked, parseOptions } from '../model/option-table.ts';
 import { warnOfCallback } from '../model/usage-warning.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
@@ -33,6 +34,7 @@ import type {
 import { systemClock } from './clock.ts';
 import { compareInstances } from './comparison.ts';
 import type { Difference } from './comparison.ts';
+import { copyOf, copyOfService } from './own-services/service-input.ts';
 import type { FolkmootPartitions, FolkmootRegistry, PartitionsOptions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
@@ -106,6 +108,7 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
   readonly disagreement$ = this.#disagreements.asObservable();
   readonly follow: Registry['follow'];
   readonly [lifetimes]: readonly Lifetime[];
+  #lastDrain: { readonly options: DrainOptions | undefined } | undefined;
 
   constructor({ read, shadow }: DualRegistryOptions) {
     this.#read = read;
@@ -172,11 +175,16 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
     target: string | ServiceInput | ServiceDefinition<ServiceMeta, unknown>,
     options?: ServiceOptions,
   ): Promise<Registration> {
+    // The shadow gets the arguments later, when the caller may have changed them.
+    const what =
+      isObject(target) && 'service' in target ? copyOfService(target as ServiceInput) : target;
+    const rest = isObject(options) ? copyOf({ ...options }) : options;
     // The casts are safe, because this method has the same overloads as `Registry.register`.
     const registerIn = (registry: Registry): Promise<Registration> =>
-      options === undefined
-        ? registry.register(target as ServiceInput)
-        : registry.register(target as string, options);
+      rest === undefined
+        ? registry.register(what as ServiceInput)
+        : registry.register(what as string, rest);
+    const drainBefore = this.#lastDrain;
     const first = await registerIn(this.#read);
     const { service, id } = first;
     // An earlier registration with this id has expired in `read`, or has given way there.
@@ -199,6 +207,7 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
       ended: () => this.#registrations.get(id) === registration && this.#registrations.delete(id),
     });
     this.#registrations.set(id, registration);
+    if (this.#lastDrain !== drainBefore) registration.registryDrains(this.#lastDrain?.options);
     await within(shadowWaitMs, second.catchUp());
     return registration;
   }
@@ -264,6 +273,7 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
   }
 
   async drain(options?: DrainOptions): Promise<void> {
+    this.#lastDrain = { options };
     for (const registration of this.#registrations.values()) registration.registryDrains(options);
     await Promise.all([
       this.#read.drain(options),

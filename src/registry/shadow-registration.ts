@@ -36,6 +36,10 @@ export class ShadowRegistration {
     this.#tools = tools;
   }
 
+  get registration(): Registration | undefined {
+    return this.#registration;
+  }
+
   /** Whether the shadow has yet to accept the service or a call. */
   get isBehind(): boolean {
     return this.#registration === undefined || this.#due.size > 0;

@@ -5,7 +5,8 @@ import { within } from '../system/within.ts';
 import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
 import { comeBackWhen } from './own-services/come-back.ts';
 import type { IsWell } from './own-services/come-back.ts';
-import { given } from './own-services/service-input.ts';
+import { LocalRegistration } from './own-services/local-registration.ts';
+import { copyOf, given } from './own-services/service-input.ts';
 import type { ShadowRegistration } from './shadow-registration.ts';
 
 /** How long a call waits for the shadow. A healthy shadow has answered by then, and a slow one catches up later. */
@@ -28,6 +29,8 @@ export class TwoRegistrations implements Registration {
   #changes: ServiceChange = {};
   /** The mode that an update sends to the shadow. Later calls change it, so that a retry does not undo them. */
   #mode: ServiceMode = 'serving';
+  /** Counts the drains. They reach the shadow at once, so an earlier update must not undo them there. */
+  #drains = 0;
   #left: Promise<void> | undefined;
 
   constructor(first: Registration, second: ShadowRegistration, tools: RegistrationTools) {
@@ -49,11 +52,12 @@ export class TwoRegistrations implements Registration {
   }
 
   async update(change: ServiceChange): Promise<void> {
-    await this.#first.update(change);
     // The mode stays out of the merged changes, because `maintenance` and `drain` set it too.
-    const { mode, ...fields } = change;
+    const { mode, ...fields } = copyOf({ ...change });
+    const drains = this.#drains;
+    await this.#first.update(change);
     this.#changes = { ...this.#changes, ...given(fields) };
-    if (mode === undefined)
+    if (mode === undefined || this.#drains !== drains)
       return this.#follow('fields', 'update', (one) => one.update(this.#changes));
     this.#mode = mode;
     this.#second.drop('drain');
@@ -71,6 +75,7 @@ export class TwoRegistrations implements Registration {
 
   /** Drains both at once, so that the clients of both have the same grace period. */
   async drain(options?: DrainOptions): Promise<void> {
+    this.#drains += 1;
     const drained = this.#drainShadow(options);
     await this.#first.drain(options);
     await within(shadowWaitMs, drained);
@@ -78,12 +83,19 @@ export class TwoRegistrations implements Registration {
 
   /** Called when both registries drain as a whole. A retry of an earlier call must not offer the service again. */
   registryDrains(options: DrainOptions | undefined): void {
+    this.#drains += 1;
     if (this.#second.isBehind) void this.#drainShadow(options); // Never rejects.
   }
 
   async report(...report: Parameters<Registration['report']>): Promise<void> {
+    // The report reaches the shadow only after the earlier writes to both registries, and these may hang.
+    const { registration } = this.#second;
+    const [check, status, output = ''] = report;
+    if (registration instanceof LocalRegistration && typeof output === 'string') {
+      registration.renew(check, status, output);
+    }
     await this.#first.report(...report);
-    await this.#follow(`check ${report[0]}`, 'report', (one) => one.report(...report));
+    await this.#follow(`check ${check}`, 'report', (one) => one.report(...report));
   }
 
   /** Each registration expires, and comes back, by its own checks. */

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from './child.ts';
 import { LogCluster, moveLogExample } from './log-server.ts';
 import { expectLogSurvives } from './log-story.ts';
-import { expectServedUntilStopped } from './serving-contract.ts';
+import { expectReplaced, expectServedUntilStopped } from './serving-contract.ts';
 import { waitFor } from './wait-for.ts';
 
 /** How a process of its own opens a registry: what `offering-process.mjs` takes. */
@@ -149,6 +149,10 @@ export function describeRegistry(contract: Contract): void {
 
     it('serves a server, follows it, and stops in order', async () => {
       await expectServedUntilStopped('served', { owner: await world.open('serves'), reader: b });
+    });
+
+    it('lists a service that replaces one whose removal is under way', async () => {
+      await expectReplaced('successor', { owner: a, reader: b });
     });
 
     it('is ready', async () => {

@@ -1,5 +1,6 @@
 /** What `serve`, `follow` and `stop` do on every registry. */
 
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 
 import type { Registry } from 'folkmoot/registry';
@@ -29,4 +30,22 @@ export async function expectServedUntilStopped(
   expect(server.listening).toBe(false);
   await waitFor(() => lines.length > 1, { deadlineMs: 40_000 });
   expect(lines).toEqual(['join', 'leave']);
+}
+
+/** `owner` replaces a server, and then a registration, and waits for neither removal. */
+export async function expectReplaced(
+  service: string,
+  { owner, reader }: { readonly owner: Registry; readonly reader: Registry },
+): Promise<void> {
+  const server = createServer();
+  const first = await owner.serve(service, server.listen(0, '127.0.0.1'));
+  await once(server.close(), 'close');
+  await using second = await owner.serve(service, server.listen(0, '127.0.0.1'), { tags: ['2'] });
+  await first.stop();
+  await reader.waitFor(service, { tag: '2' });
+  const removal = second.registration?.deregister();
+  await using _third = await owner.register(service, { tags: ['3'] });
+  await removal;
+  await reader.waitFor(service, { tag: '3' });
+  expect(owner.resolve(service, { healthy: false })).toMatchObject([{ tags: ['3'] }]);
 }

@@ -1,7 +1,7 @@
 /** The types of an agent's configuration before validation. */
 
 import type { ServiceInput } from '../../registry/api.ts';
-import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import type { configKeys, ConfigName } from './config-keys.ts';
 
 export interface MdnsConfig {

@@ -3,7 +3,7 @@
 import { formatGoDuration } from '../../model/go-duration.ts';
 import { isObject } from '../../model/is-object.ts';
 import { durationAt, fieldName, fieldsOf } from '../../ports/consul-http/body-fields.ts';
-import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 
 type Definition = Readonly<Record<string, unknown>>;
 

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../model/error-message.ts';
 import { raisingHelps } from '../../model/highest-limits.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import {
   recordBytesOf,
   resolveNodeRecord,

@@ -4,7 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { Registration, ServiceChange, ServiceInput } from '../../registry/api.ts';
-import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
+import { ignoreDeregistered } from '../../registry/own-services/registration-calls.ts';
 import { serviceDefaults } from '../../registry/options/service-options.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
@@ -178,8 +179,9 @@ export async function replace(
     await known?.deregister();
     return registry.register(input);
   }
-  await known.update({ ...changeTo(input, zone), ...(mode !== undefined && { mode }) });
-  return known;
+  const change = { ...changeTo(input, zone), ...(mode !== undefined && { mode }) };
+  const updated = await known.update(change).then(() => known, ignoreDeregistered);
+  return updated ?? registry.register(input);
 }
 
 /** Builds an update that sets every field except the mode. A field that is missing in `input` gets its default. */

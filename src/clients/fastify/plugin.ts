@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { demandRegistry } from '../client-options.ts';
 import { keepDeadlineIn, withDeadlineOf } from '../../system/deadline.ts';
 import type { Served } from '../../registry/api.ts';
+import { copyOf } from '../../registry/own-services/service-input.ts';
 import { ownCheckHeader } from '../../registry/serving/health.ts';
 import { lifetimesOf } from '../../registry/serving/lifetime.ts';
 import { nodeServerOf } from '../../registry/serving/node-server.ts';
@@ -45,7 +46,7 @@ export async function folkmoot(
   options: FolkmootFastifyOptions,
 ): Promise<void> {
   demandRegistry(options.registry, 'register');
-  const ownCheck = await healthCheckOf(server, options);
+  const ownCheck = healthCheckOf(server, options);
   judgeOptions(server, options, ownCheck);
   // The plugin may be registered in a nested Fastify instance, for example under a prefix. The services are always
   // stored on the root instance.
@@ -76,10 +77,11 @@ export async function folkmoot(
 function servedService(
   server: FastifyInstance,
   root: FastifyInstance,
-  options: FolkmootFastifyOptions,
+  given: FolkmootFastifyOptions,
   ownCheck: OwnCheck | undefined,
 ): ServedService {
-  const { registry, service } = options;
+  const { registry, service } = given;
+  const options = copyOf(given);
   let isClosing = false;
   server.addHook('preClose', async () => void (isClosing = true));
   return new ServedService({
@@ -90,8 +92,10 @@ function servedService(
     server: nodeServerOf(root.server).closer,
     log: server.log,
     // For `localhost`, Fastify may open a second server. Only the main server stops gracefully, so register that one.
-    register: () =>
-      registry.register(serviceInput(options, ownCheck, addressInfo(root.server.address()))),
+    register: (marked) =>
+      registry.register(
+        marked(serviceInput(options, ownCheck, addressInfo(root.server.address()))),
+      ),
     // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
     // stop. `root.close` would wait for that hook, which would be a deadlock.
     closeFramework: async () => (isClosing ? undefined : root.close()),

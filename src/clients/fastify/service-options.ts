@@ -32,10 +32,10 @@ export function healthRoute({
 }
 
 /** Returns the built-in health check, if the server has a health route or a `health` function. */
-export async function healthCheckOf(
+export function healthCheckOf(
   server: FastifyInstance,
   options: FolkmootFastifyOptions,
-): Promise<OwnCheck | undefined> {
+): OwnCheck | undefined {
   const route = healthRoute(options);
   if (route === undefined && options.health === undefined) return undefined;
   const healthPath = route !== undefined && `${server.prefix}${route}`;

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 
 import type { ServiceInstance } from '../../registry/api.ts';
+import { ignoreDeregistered } from '../../registry/own-services/registration-calls.ts';
 import { processNow } from '../../system/process-now.ts';
 import { agentCheckRoutes } from './agent-checks.ts';
 import { json } from './answer.ts';
@@ -33,7 +34,7 @@ export const agentServiceRoutes: Routes<AgentRoute> = {
   'agent/service/register': { method: 'PUT', run: register },
   'agent/service/deregister': {
     method: 'PUT',
-    run: async (_, { registry }, id) => registry.registrations.get(id)?.deregister(),
+    run: (_, { registry }, id) => registry.own.remove(id),
   },
   'agent/service/maintenance': { method: 'PUT', run: maintain },
   'agent/maintenance': { method: 'PUT', run: maintainNode },
@@ -89,7 +90,7 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
     const registration = own.get(service.id);
     // Consul models maintenance as a check, so replacing the checks also ends maintenance.
     if (isReplaced && registration?.saved?.maintenance !== undefined) {
-      await registration.maintenance(false);
+      await registration.maintenance(false).catch(ignoreDeregistered);
     }
   });
 }

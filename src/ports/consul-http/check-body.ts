@@ -3,7 +3,7 @@
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import type { CheckInput, CheckOptions } from '../../registry/options/check-input.ts';
-import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import { limits } from '../../wire/limits.ts';
 import {
   booleanAt,

@@ -1,7 +1,7 @@
 /** Converts a service from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
 import type { TaggedAddress } from '../../model/service.ts';
-import type { NamedService } from '../../registry/own-services/local-registration.ts';
+import type { NamedService } from '../../registry/own-services/registration-types.ts';
 import { definedFields } from '../../model/every-field.ts';
 import { isObject } from '../../model/is-object.ts';
 import {

@@ -4,7 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
 import { clipped } from '../../checks/clipped.ts';
-import type { CheckSummary } from '../../model/service.ts';
+import { optionError } from '../../model/option-error.ts';
+import type { CheckStatus, CheckSummary } from '../../model/service.ts';
 import type { SavedService } from './saved-service.ts';
 
 interface Report {
@@ -58,4 +59,19 @@ export class CheckReports {
       statuses: all.filter(({ check }) => !this.#byCheck.has(check)),
     };
   }
+}
+
+export function isGood(status: CheckStatus | undefined): status is CheckStatus {
+  return status === 'passing' || status === 'warning';
+}
+
+export function hasTtlCheck(specs: readonly CheckSpec[], check: string): boolean {
+  return specs.some(({ name, probe }) => name === check && probe.kind === 'ttl');
+}
+
+export function demandTtlCheck(specs: readonly CheckSpec[], check: string): void {
+  if (hasTtlCheck(specs, check)) return;
+  const names = specs.filter(({ probe }) => probe.kind === 'ttl');
+  const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';
+  throw optionError('check', check, `Give the name of a TTL check; it has ${known}.`);
 }

@@ -8,12 +8,12 @@ import type {
 } from '../../checks/check-spec.ts';
 import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
+import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { nodeRecordService } from '../../model/service.ts';
-import type { CheckStatus, ServiceMode } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/service.ts';
 import { abortable, admitSignal } from '../../node/abort.ts';
-import type { NodeLogger } from '../../node/logger.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import type {
@@ -24,84 +24,30 @@ import type {
   ServiceMeta,
 } from '../api.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { callQueue } from '../../node/call-queue.ts';
 import { checkIdOf } from '../options/check-ids.ts';
-import type { CheckIds } from '../options/check-ids.ts';
-import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
-import { CheckReports } from './check-reports.ts';
+import { CheckReports, demandTtlCheck, hasTtlCheck, isGood } from './check-reports.ts';
 import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
-import type { AskRegistrar } from './registrar-client.ts';
-import { given, watchesMain, withMeta } from './service-input.ts';
+import type {
+  CheckChanges,
+  Edit,
+  NamedCheck,
+  NamedService,
+  RegistrationSetting,
+  ResumedState,
+} from './registration-types.ts';
+import { RegistrationCalls } from './registration-calls.ts';
+import { serverOf, withBuiltInChecks } from './served-by.ts';
+import { copyOf, given, watchesMain, withMeta } from './service-input.ts';
 import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from '../options/service-options.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 
-/** Maximum number of pending calls on one registration. Further calls fail with `ERR_OVERLOAD`. */
-export const registrationCallsMax = 1_024;
-
 export const drainGraceMsDefault = 1_000;
-
-/** What a registration needs from the registry. */
-export interface RegistrationSetting {
-  readonly log: NodeLogger;
-  readonly ask: AskRegistrar;
-  /** Validates a service. Throws if it is invalid. */
-  resolve(input: ServiceInput): ResolvedService;
-  /** Returns the instance with this id, in the form that is published to all nodes. */
-  instance(id: string): ServiceInstance | undefined;
-  readonly checkIds: CheckIds;
-  readonly recordBytesMax?: number;
-  /** The default value for the service option `restartGraceMs`. */
-  readonly restartGraceMs: number | undefined;
-  /** Milliseconds since the Unix epoch. */
-  now(): number;
-  /** Returns the node's maintenance reason, or `undefined` if the node is not in maintenance. */
-  nodeMaintenance(): string | undefined;
-  /** Called and awaited when the saved state of a service changes. `isRenewal` is true if only a TTL was renewed. */
-  changed(isRenewal: boolean): Promise<void>;
-  /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
-  watchMain(): Promise<void>;
-  /** Called when the checks of the registration have changed. */
-  checksChanged(registration: LocalRegistration): void;
-  /** Called when the service is no longer registered. */
-  ended(registration: LocalRegistration): void;
-  /** Lists an expired registration again. Returns false if the registry is closed, or has another with this id. */
-  readmit(registration: LocalRegistration): boolean;
-  /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
-  pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
-}
-
-/** A check as the user gave it, plus its assigned name. */
-export type NamedCheck = CheckInput & { readonly name: string };
-
-/** A service whose checks all have names. */
-export type NamedService = Omit<ServiceInput, 'checks'> & {
-  readonly id: string;
-  readonly checks: readonly NamedCheck[];
-};
-
-/** Details about the checks of a new or edited registration. `starts` lists the initial states of the checks. */
-export interface CheckChanges {
-  readonly starts?: readonly CheckStart[];
-  /** The names of the checks that an API client is adding. The names are saved in `SavedService.added`. */
-  readonly added?: readonly string[];
-}
-
-/** The state that a new registration inherits, either from the registration it replaces or from an earlier process. */
-export interface ResumedState extends CheckChanges {
-  readonly state?: Omit<SavedService, 'input'> | undefined;
-}
-
-export interface Edit extends CheckChanges {
-  /** Computes the new options from the current options. It runs after all earlier queued calls have finished. */
-  input(this: void, before: NamedService): ServiceInput;
-  readonly mode?: ServiceMode | undefined;
-}
 
 /** What the partitions of an instance add to its registration. */
 export interface Attachment {
@@ -114,7 +60,7 @@ export interface Attachment {
 export class LocalRegistration implements Returning {
   readonly service: string;
   readonly id: string;
-  readonly #setting: RegistrationSetting;
+  readonly #setting: RegistrationSetting<LocalRegistration>;
   #input: ServiceInput;
   #resolved: ResolvedService;
   /** The new options during an update. Their checks can start to run before the update has finished. */
@@ -128,10 +74,8 @@ export class LocalRegistration implements Returning {
   /** Whether the registrar knows the service. The registrar forgets all services when it restarts. */
   #isKnown = false;
   #hasEnded = false;
-  readonly #inOrder = callQueue(registrationCallsMax, () => {
-    const message = `${registrationCallsMax} calls for ${this.service} (${this.id}) are waiting already. Await them.`;
-    return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
-  });
+  readonly #calls: RegistrationCalls;
+  readonly #removed = new Deferred();
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
   isWell: IsWell | undefined;
@@ -140,13 +84,14 @@ export class LocalRegistration implements Returning {
   /** Whether the service was registered again after an expiry, without the program having asked for it. */
   hasComeBack = false;
 
-  constructor(input: ServiceInput, setting: RegistrationSetting) {
+  constructor(input: ServiceInput, setting: RegistrationSetting<LocalRegistration>) {
     this.#setting = setting;
     this.#input = input;
     this.#resolved = this.#resolve(input, []);
     this.#mode = ownModeOf(this.#resolved.record.mode);
     this.service = this.#resolved.record.service;
     this.id = this.#resolved.record.id;
+    this.#calls = new RegistrationCalls(`${this.service} (${this.id})`);
   }
 
   get instance(): ServiceInstance | undefined {
@@ -155,6 +100,11 @@ export class LocalRegistration implements Returning {
 
   get isDraining(): boolean {
     return this.#mode.isDraining;
+  }
+
+  /** Whether the program has deregistered the service, or has begun to stop its server. */
+  get isLeaving(): boolean {
+    return (this.#deregistration ?? serverOf(this.#input)?.drained()) !== undefined;
   }
 
   get specs(): readonly CheckSpec[] {
@@ -220,7 +170,7 @@ export class LocalRegistration implements Returning {
     // Reserve the check ids synchronously. Otherwise a service registered in the same tick could take the same ids.
     this.#setting.checkIds.hold(this.id, this.specs);
     try {
-      await this.#inOrder(() => this.#register(this.#input, this.#resolved, changes));
+      await this.#calls.barrier(() => this.#register(this.#input, this.#resolved, changes));
     } catch (error) {
       this.end();
       throw error;
@@ -230,12 +180,22 @@ export class LocalRegistration implements Returning {
 
   async update(change: ServiceChange): Promise<void> {
     refuseUnknown('', change, changeableOptions);
-    await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
+    const fields = copyOf(given(change));
+    const keepsChecks = fields.checks === undefined;
+    const input = (): ServiceInput => {
+      const changed = { ...this.#input, ...fields };
+      const server = serverOf(changed);
+      if (keepsChecks || server === undefined) return changed;
+      // Validate the user's checks alone first, so that an error has the index that the user knows.
+      this.#setting.resolve(changed);
+      return withBuiltInChecks(changed, server);
+    };
+    await this.edit({ input, mode: change.mode, keepsChecks });
   }
 
   /** Replaces the options of the service. Waits for all earlier calls, then calls `input` to get the new options. */
-  async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
-    await this.#inOrder(async () => {
+  async edit({ input: edited, mode, keepsChecks, ...changes }: Edit): Promise<void> {
+    await this.#calls[keepsChecks === true ? 'inOrder' : 'barrier'](async () => {
       this.#demandLive('update');
       const input = edited(this.input);
       const resolved = this.#resolve(input, this.specs);
@@ -253,7 +213,7 @@ export class LocalRegistration implements Returning {
 
   /** Replaces the attachment, and publishes its metadata. If that fails, the earlier attachment stays. */
   async attach(attachment: Attachment | undefined): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#calls.inOrder(async () => {
       this.#demandLive('update');
       const before = this.#attachment;
       this.#attachment = attachment;
@@ -270,7 +230,7 @@ export class LocalRegistration implements Returning {
     const maintenance = parseMaintenance(isOn, reason);
     const { service, id } = this;
     this.#setting.log.info({ service, id, isOn, reason }, 'maintenance of a service');
-    await this.#inOrder(async () => {
+    await this.#calls.inOrder(async () => {
       this.#demandLive('change the mode of');
       this.#mode = { ...this.#mode, maintenance };
       await this.#sendMode(false);
@@ -280,7 +240,7 @@ export class LocalRegistration implements Returning {
 
   /** Called when maintenance mode has been turned on or off for the whole node. */
   async modeChanged(): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#calls.inOrder(async () => {
       if (!this.#hasEnded) await this.#sendMode(false);
     });
   }
@@ -291,8 +251,8 @@ export class LocalRegistration implements Returning {
     parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
     admitSignal(signal);
     // `#sendMode(true)` resolves only after the new mode has been broadcast. Return that promise inside an object.
-    // Otherwise `#inOrder` would await the promise, and later calls would have to wait for the broadcast.
-    const begun = this.#inOrder(async () => {
+    // Otherwise `inOrder` would await the promise, and later calls would have to wait for the broadcast.
+    const begun = this.#calls.inOrder(async () => {
       this.#demandLive('drain');
       this.#mode = { ...this.#mode, isDraining: true };
       await this.#makeKnown();
@@ -306,30 +266,40 @@ export class LocalRegistration implements Returning {
   async report(check: string, reported: CheckStatus, output = ''): Promise<void> {
     const status = parseChoice('status', checkStatusOf(reported) ?? reported, checkStatuses);
     if (typeof output !== 'string') throw optionError('output', output, 'Give a string.');
-    const isRenewal = await this.#inOrder(async () => {
+    const send = async (isInOrder: boolean): Promise<boolean> => {
       this.#demandLive('report on');
-      const spec = this.#resolved.specs.find(({ name }) => name === check);
-      if (spec?.probe.kind !== 'ttl') {
-        const names = this.#resolved.specs.filter(({ probe }) => probe.kind === 'ttl');
-        const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';
-        throw optionError('check', check, `Give the name of a TTL check; it has ${known}.`);
-      }
-      const verdict = (): unknown =>
-        this.instance?.checks.find(({ name }) => name === check)?.status;
-      const before = verdict();
-      await this.#sendReport(check, { status, output });
-      return this.#reports.reported(check, output, this.#setting.now()) && verdict() === before;
-    });
+      demandTtlCheck(this.specs, check);
+      const before = this.#statusOf(check);
+      await this.#sendReport(check, { status, output }, isInOrder);
+      const isSame = this.#reports.reported(check, output, this.#setting.now());
+      return isSame && this.#statusOf(check) === before;
+    };
+    const inOrder = (): Promise<boolean> => send(true);
+    const { hasBarrier } = this.#calls;
+    if (hasBarrier) this.renew(check, status, output);
+    const isRenewal = await (hasBarrier
+      ? this.#calls.barrier(inOrder)
+      : this.#calls.overtake(() => send(false), inOrder));
     await this.#setting.changed(isRenewal);
+  }
+
+  /** Restarts a TTL for a report that has to wait. It repeats the current status, because a new one must keep its place. */
+  renew(check: string, reported: CheckStatus, output: string): void {
+    if (!hasTtlCheck(this.specs, check)) return;
+    const status = this.#statusOf(check);
+    // A failure must not keep a service healthy, nor reset the count for `fall`.
+    if (!isGood(status) || !isGood(checkStatusOf(reported))) return;
+    // The report itself follows, and its caller gets any error.
+    this.#sendReport(check, { status, output }, false).catch(() => undefined);
   }
 
   /** Sends a new result to the alias check with the name `check`. */
   async tell(check: string, outcome: CheckOutcome): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#calls.inOrder(async () => {
       const isAlias = this.specs.some(
         ({ name, probe }) => name === check && probe.kind === 'alias',
       );
-      if (isAlias && !this.#hasEnded) await this.#sendReport(check, outcome);
+      if (isAlias && !this.#hasEnded) await this.#sendReport(check, outcome, true);
     });
   }
 
@@ -346,6 +316,7 @@ export class LocalRegistration implements Returning {
   /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.isWell = undefined;
+    this.#removed.resolve();
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
       throw error;
@@ -353,17 +324,23 @@ export class LocalRegistration implements Returning {
     return this.#deregistration;
   }
 
+  /** Frees the id for a new service. A stopping server finishes its drain first, but need not finish its requests. */
+  async giveWay(): Promise<void> {
+    await Promise.race([serverOf(this.#input)?.drained(), this.#removed.promise]);
+    await this.remove(false);
+  }
+
   /** Registers the service again after the registrar has restarted. The checks keep their last status. */
   async restore(): Promise<void> {
     this.#isKnown = false;
-    await this.#inOrder(async () => {
+    await this.#calls.barrier(async () => {
       if (!this.#hasEnded) await this.#makeKnown();
     });
   }
 
   /** Registers an expired service again. `check` has to pass again first, whatever its initial status is. */
   async comeBack(check: string): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#calls.barrier(async () => {
       if (this.isWell === undefined || !this.#setting.readmit(this)) return;
       this.#hasEnded = false;
       this.hasComeBack = true;
@@ -384,7 +361,7 @@ export class LocalRegistration implements Returning {
   }
 
   async #remove(awaitSpread: boolean): Promise<void> {
-    await this.#inOrder(async () => {
+    await this.#calls.barrier(async () => {
       if (this.#hasEnded) return;
       await this.#sendDeregistration(awaitSpread).catch((error: unknown) => {
         // Ignore `ERR_STATE`: the node has ended, so all members drop its services anyway.
@@ -466,12 +443,17 @@ export class LocalRegistration implements Returning {
     return resumed === undefined ? spec : { ...spec, resumed };
   }
 
-  async #sendReport(check: string, outcome: CheckOutcome): Promise<void> {
+  #statusOf(check: string): CheckStatus | undefined {
+    return this.instance?.checks.find(({ name }) => name === check)?.status;
+  }
+
+  /** Only a call in order may register the service again. Any other could overwrite an update. */
+  async #sendReport(check: string, outcome: CheckOutcome, isInOrder: boolean): Promise<void> {
     const { id } = this;
     await this.#setting.ask(
       'report on a service',
       () => ({ kind: 'report', id, check, ...outcome }),
-      () => this.#makeKnown(),
+      isInOrder ? () => this.#makeKnown() : undefined,
     );
   }
 

@@ -14,7 +14,9 @@ import type { Registration } from '../api.ts';
 import { followAliases } from './check-aliases.ts';
 import { followPanicThreshold } from './panic-threshold.ts';
 import { checkIdOf } from '../options/check-ids.ts';
-import type { LocalRegistration, NamedCheck, NamedService } from './local-registration.ts';
+import type { LocalRegistration } from './local-registration.ts';
+import type { NamedCheck, NamedService } from './registration-types.ts';
+import { ignoreDeregistered } from './registration-calls.ts';
 import type { ChangeListener } from './registrations.ts';
 import type { RegistryParts, ServiceParser } from '../registry-parts.ts';
 import type { SavedService } from './saved-service.ts';
@@ -122,7 +124,9 @@ export class OwnRegistrations {
         ...service,
         checks: withChecks(keepChecks ? before : [], service.checks),
       });
-      const known = registrations.get(id);
+      const found = registrations.get(id);
+      // The new service inherits nothing from one that is leaving, and `register` waits for that one.
+      const known = found?.isLeaving === true ? undefined : found;
       if (known !== undefined) resolveService(merged(known.checks));
       const starts = await this.#takeOver(service.checks, known);
       const added = service.checks.map(({ name }) => name);
@@ -140,6 +144,11 @@ export class OwnRegistrations {
       await known?.remove(false);
       await registrations.register(input, resolveService, { state, starts, added });
     });
+  }
+
+  /** Deregisters a service, after the earlier changes to it. Does nothing if there is no such service. */
+  async remove(id: string): Promise<void> {
+    await this.#order.run(id, async () => this.#parts.registrations.view.get(id)?.deregister());
   }
 
   /**
@@ -201,6 +210,10 @@ export class OwnRegistrations {
     for (const check of checks) {
       const found = this.#checkById(checkIdOf(check));
       if (found === undefined) continue;
+      if (found.registration !== target && found.registration.isLeaving) {
+        await found.registration.giveWay();
+        continue;
+      }
       const { name } = check;
       if (found.registration === target && found.name === name) {
         if ('ttlMs' in check) starts.push({ name });
@@ -216,9 +229,14 @@ export class OwnRegistrations {
   }
 
   async #remove({ registration, name }: OwnCheck): Promise<void> {
-    await registration.edit({
-      input: (before) => ({ ...before, checks: before.checks.filter((one) => one.name !== name) }),
-    });
+    await registration
+      .edit({
+        input: (before) => ({
+          ...before,
+          checks: before.checks.filter((one) => one.name !== name),
+        }),
+      })
+      .catch(ignoreDeregistered);
     if (registration.service !== nodeRecordService) return;
     await this.#order.run('', () => this.#dropEmptyNodeRecord());
   }

@@ -3,13 +3,16 @@
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { InOrder } from '../../checks/in-order.ts';
 import { MainBeat } from '../../checks/main-beat.ts';
 import type { Expiry } from '../../checks/registrar-protocol.ts';
 import { isLoopback } from '../../model/address.ts';
+import { Deferred } from '../../model/deferred.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { raisingHelps } from '../../model/highest-limits.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
 import { nodeRecordService } from '../../model/service.ts';
+import { abortable } from '../../node/abort.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { ReadOnlyMap } from '../../streams/read-only-map.ts';
 import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from '../api.ts';
@@ -17,9 +20,12 @@ import { CheckIds } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { awaitRecovery } from './come-back.ts';
 import { LocalRegistration } from './local-registration.ts';
-import type { ResumedState, RegistrationSetting } from './local-registration.ts';
+import type { ResumedState, RegistrationSetting } from './registration-types.ts';
 import { parseMaintenance } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
+import { ignoreDeregistered } from './registration-calls.ts';
+import { serverOf } from './served-by.ts';
+import { copyOfService } from './service-input.ts';
 import { demandWithin } from '../options/service-values.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 
@@ -39,11 +45,21 @@ export interface RegistrationsOptions extends OptionNaming {
 /** Called when the saved state changes. `isRenewal` means that only the TTL of a check was renewed. */
 export type ChangeListener = (isRenewal: boolean) => Promise<void>;
 
+/** A call of `register` that waits for its id. */
+interface Waiting {
+  readonly id: string;
+  readonly input: ServiceInput;
+  /** Resolves to `undefined` if the service is refused. */
+  readonly admitted: Deferred<LocalRegistration | undefined>;
+}
+
 export class Registrations {
   readonly #options: RegistrationsOptions;
   readonly #byId = new Map<string, LocalRegistration>();
   /** The registration for the node's own checks and maintenance state, if there is one. */
   #node: LocalRegistration | undefined;
+  readonly #order = new InOrder();
+  readonly #waiting = new Set<Waiting>();
   readonly #checkIds = new CheckIds();
   readonly #aliased = new Set<LocalRegistration>();
   readonly #aliasedChanged = new Subject<void>();
@@ -96,19 +112,56 @@ export class Registrations {
 
   /** Registers a service. The callback `resolve` must throw if `input`, or a later update, is invalid. */
   async register(
-    input: ServiceInput,
+    given: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
     resumed: ResumedState = {},
   ): Promise<Registration> {
     if (this.#isClosed) throw closedError();
+    const input = copyOfService(given);
+    const { id } = resolve(input).record;
+    const predecessors = this.#predecessorsOf(id, input);
+    const waiting: Waiting = { id, input, admitted: new Deferred() };
+    this.#waiting.add(waiting);
+    return this.#order.run(id, async () => {
+      let registration: LocalRegistration | undefined;
+      try {
+        // Without a predecessor, the service is in `registrations` as soon as `register` returns.
+        for (const predecessor of predecessors) await (await predecessor)?.giveWay();
+        registration = this.#admit(input, resolve);
+      } finally {
+        this.#waiting.delete(waiting);
+        waiting.admitted.resolve(registration);
+      }
+      await registration.begin(resumed);
+      this.#warnOfLoopback(registration);
+      return registration;
+    });
+  }
+
+  /** The leaving services that hold what a new one needs: its id, the id of a check, or a place within the limit. */
+  #predecessorsOf(
+    id: string,
+    input: ServiceInput,
+  ): readonly Promise<LocalRegistration | undefined>[] {
+    const known = this.get(id);
+    const isFull = known === undefined && this.#byId.size >= this.#options.servicesMax;
+    const checkIds = (input.checks ?? []).flatMap((check) => check.id ?? []);
+    const holders = isFull ? this.all : [known, ...checkIds.map((one) => this.withCheck(one))];
+    // A program may answer `expired$` by registering the service again itself. Its registration wins.
+    const leaving = holders.filter((one) => one?.isLeaving || (one === known && one?.hasComeBack));
+    const stopped = [...this.#waiting].filter(
+      (one) => one.id === id && serverOf(one.input)?.drained() !== undefined,
+    );
+    return [...leaving.map(async (one) => one), ...stopped.map(({ admitted }) => admitted.promise)];
+  }
+
+  #admit(
+    input: ServiceInput,
+    resolve: (input: ServiceInput) => ResolvedService,
+  ): LocalRegistration {
     const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
     const { id, service } = registration;
     const known = this.get(id);
-    if (known?.hasComeBack === true) {
-      // A program may answer `expired$` by registering the service again itself. Its registration wins.
-      await known.remove(false);
-      return this.register(input, resolve, resumed);
-    }
     if (known !== undefined) {
       const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
@@ -125,8 +178,6 @@ export class Registrations {
     }
     if (isOfNode) this.#node = registration;
     else this.#byId.set(id, registration);
-    await registration.begin(resumed);
-    this.#warnOfLoopback(registration);
     return registration;
   }
 
@@ -184,13 +235,15 @@ export class Registrations {
   }
 
   async drain(options?: DrainOptions): Promise<void> {
-    await Promise.all([...this.#byId.values()].map((registration) => registration.drain(options)));
+    const drain = async (one: LocalRegistration): Promise<void> =>
+      one === this.#node ? undefined : one.drain(options).catch(ignoreDeregistered);
+    await this.#forEach(drain, options?.signal);
   }
 
   /** Deregisters all services. Resolves when the removals have been broadcast, or when the node has ended. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.all.map((registration) => registration.remove(true)));
+    await this.#forEach((registration) => registration.remove(true));
     this.end();
   }
 
@@ -201,6 +254,20 @@ export class Registrations {
     this.#aliased.clear();
     this.#aliasedChanged.complete();
     this.#expired.complete();
+  }
+
+  /** Calls `work` for each registration, and for each waiting one when it is admitted. */
+  async #forEach(
+    work: (one: LocalRegistration) => Promise<void>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const later = Array.from(this.#waiting, async ({ admitted }) =>
+      abortable(
+        admitted.promise.then((one) => one && work(one)),
+        signal,
+      ),
+    );
+    await Promise.all([...this.all.map(work), ...later]);
   }
 
   /**
@@ -220,7 +287,7 @@ export class Registrations {
     if (!this.#isClosed) await this.onChange?.(isRenewal);
   }
 
-  #setting(): Omit<RegistrationSetting, 'resolve'> {
+  #setting(): Omit<RegistrationSetting<LocalRegistration>, 'resolve'> {
     return {
       ...this.#options,
       restartGraceMs: this.restartGraceMs,

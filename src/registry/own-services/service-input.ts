@@ -18,3 +18,30 @@ export function watchesMain({ specs }: ResolvedService): boolean {
 export function given(change: ServiceChange): ServiceChange {
   return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }
+
+/** The deepest values of a service are in `checks[0].headers.name[0]`. The limit also ends a cycle in bad input. */
+const levelsMax = 5;
+
+/** Copies plain objects and arrays deeply, so that the caller may reuse them. Other values stay as they are. */
+export function copyOf<T>(value: T, levels = levelsMax): T {
+  if (levels === 0) return value;
+  if (Array.isArray(value)) return value.map((item) => copyOf(item, levels - 1)) as T;
+  if (!isPlain(value)) return value;
+  const entries = Object.entries(value).map(([key, item]) => [key, copyOf(item, levels - 1)]);
+  // The first spread keeps the keys that are symbols.
+  return { ...value, ...Object.fromEntries(entries) };
+}
+
+/** Like {@link copyOf}, but also copies an instance of a class, in which three of the options may be getters. */
+export function copyOfService(input: ServiceInput): ServiceInput {
+  if (!isObject(input)) return input;
+  const { service, id, zone } = input;
+  return copyOf({ ...input, ...given({ service, id, zone } as ServiceChange) });
+}
+
+/** Does not compare with `Object.prototype`, because Jest runs programs in another realm. */
+function isPlain(value: unknown): value is object {
+  if (!isObject(value)) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}

@@ -38,7 +38,7 @@ export class GracefulClose implements SharedServer {
   draining(): void {
     this.#server.onDrain?.();
     // HTTP keep-alive stays on until all services are draining.
-    if (![...this.services].every(({ isDraining }) => isDraining)) return;
+    if (!this.#areAllDraining) return;
     for (const traffic of this.#server.traffics()) traffic.draining();
   }
 
@@ -50,9 +50,21 @@ export class GracefulClose implements SharedServer {
 
   async release(service: ServedService, deadline: AbortSignal): Promise<void> {
     this.services.delete(service);
-    if (this.services.size > 0) return;
-    this.#closing ??= this.#close(deadline).finally(() => (this.#closing = undefined));
-    await this.#closing;
+    if (this.services.size > 0) {
+      // A service that came during the drain keeps the server open.
+      if (!this.#areAllDraining) for (const traffic of this.#server.traffics()) traffic.serving();
+      return;
+    }
+    const closing = (this.#closing ??= this.#close(deadline));
+    await closing.finally(() => {
+      if (this.#closing === closing) this.#closing = undefined;
+    });
+  }
+
+  /** Called when the server is told to listen. An earlier close does not cover the new port. */
+  reopened(): void {
+    this.#closing = undefined;
+    for (const service of this.services) service.resume();
   }
 
   /** Stops all services, and calls `onStopped` when the server has closed. */
@@ -63,6 +75,10 @@ export class GracefulClose implements SharedServer {
       // Use `nextTick`, so that an error in the callback becomes an uncaught exception, as with Node's own `close()`.
       return typeof onStopped === 'function' ? nextTick(onStopped) : undefined;
     });
+  }
+
+  get #areAllDraining(): boolean {
+    return [...this.services].every(({ isDraining }) => isDraining);
   }
 
   async #close(deadline: AbortSignal): Promise<void> {

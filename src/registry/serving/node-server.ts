@@ -2,6 +2,7 @@
 
 import type { Server } from 'node:net';
 
+import { inNextTurn } from '../../system/next-turn.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { idleTimeoutInterceptor } from './idle-timeout.ts';
 import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
@@ -21,9 +22,9 @@ export interface NodeServer {
 
 const prepared = Symbol.for('folkmoot.nodeServer');
 
-export async function nodeEndpoint(server: Server, options: ServeOptions): Promise<Endpoint> {
+export function nodeEndpoint(server: Server, options: ServeOptions): Endpoint {
   return {
-    ownCheck: await ownCheckOf(server, options),
+    ownCheck: ownCheckOf(server, options),
     isListening: () => server.listening,
     address: () => addressInfo(server.address()),
     onListening: (listener) => {
@@ -56,8 +57,31 @@ function prepare(server: Server): NodeServer {
     traffics: () => [traffic],
     stopAccepting: (onClosed) => traffic.sparingSessions(() => close(onClosed)),
   });
+  let listens = 0;
+  const listen = server.listen.bind(server) as (...args: unknown[]) => Server;
+  server.listen = (...args: unknown[]) => {
+    const result = listen(...args);
+    listens += 1;
+    closer.reopened();
+    return result;
+  };
   server.close = (callback) => {
     if (!closer.isInCharge) return close(callback);
+    const services = [...closer.services];
+    if (
+      !server.listening &&
+      services.length > 0 &&
+      services.every(({ awaitsListen }) => awaitsListen)
+    ) {
+      // After `EADDRINUSE`, programs call `close` and then `listen` again. A drain would close the new listener.
+      const listensBefore = listens;
+      for (const service of services) service.wasClosed = true;
+      inNextTurn(() => {
+        if (listens === listensBefore)
+          for (const service of services) if (service.awaitsListen) service.suspend();
+      });
+      return close(() => typeof callback === 'function' && callback());
+    }
     closer.stopAll(callback);
     return server;
   };

@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FolkmootError } from '../../model/error.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { Registry, Served, ServiceMeta } from '../api.ts';
+import { copyOf } from '../own-services/service-input.ts';
 import type { ServiceDefinition } from '../service-definition.ts';
 import { grpcEndpoint, isGrpcServer } from './grpc-server.ts';
 import { lifetimeOf, lifetimesOf } from './lifetime.ts';
@@ -21,11 +22,13 @@ export async function serve(
   registry: Pick<Registry, 'register'>,
   target: string | ServiceDefinition<ServiceMeta, unknown>,
   server: Server | GrpcServer,
-  options: ServeOptions = {},
+  given: ServeOptions = {},
 ): Promise<Served> {
+  // Nothing is awaited before the service exists, or it would miss a `close` of its server.
+  const options = copyOf(given);
   const { log, judge } = lifetimeOf(registry);
   const service = typeof target === 'string' ? target : target?.name;
-  const endpoint = await endpointOf(server, options);
+  const endpoint = endpointOf(server, options);
   const { ownCheck } = endpoint;
   judgeServeOptions(options, true, () =>
     judge({ ...serviceOptionsOf(options, ownCheck, anyAddress), service }),
@@ -40,8 +43,11 @@ export async function serve(
     server: endpoint.share(),
     log,
     // The cast is safe, because `register` takes the same options for a service name and for a definition.
-    register: () =>
-      registry.register(target as string, serviceOptionsOf(options, ownCheck, endpoint.address())),
+    register: (marked) =>
+      registry.register(
+        target as string,
+        marked(serviceOptionsOf(options, ownCheck, endpoint.address())),
+      ),
     onForget: () => {
       for (const undo of undos.splice(0)) undo();
     },
@@ -50,6 +56,10 @@ export async function serve(
 
   // The caller may have just called `listen(port, ip)`, which sets `server.listening` asynchronously. Wait one tick.
   if (!endpoint.isListening()) await nextTurn();
+  if (lifetimeOf(registry).isOver) {
+    served.forget();
+    throw overError(service);
+  }
   if (!endpoint.isListening()) {
     // Do not wait here for the server to listen. The caller may be awaiting `serve` before it calls `listen`.
     const register = (): void => {
@@ -69,7 +79,7 @@ export async function serve(
   }
 }
 
-async function endpointOf(server: unknown, options: ServeOptions): Promise<Endpoint> {
+function endpointOf(server: unknown, options: ServeOptions): Endpoint {
   // On Bun, an HTTP server is not a `net.Server`.
   if (server instanceof Server || server instanceof HttpServer)
     return nodeEndpoint(server, options);

@@ -13,9 +13,11 @@ import type { StopOptions } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { stopTimeoutOf } from '../../node/stopping.ts';
 import { within } from '../../system/within.ts';
-import type { Registration, Served } from '../api.ts';
+import type { Registration, Served, ServiceOptions } from '../api.ts';
 import { systemClock } from '../clock.ts';
 import { comeBackWhen } from '../own-services/come-back.ts';
+import { servedBy } from '../own-services/served-by.ts';
+import type { ServedBy } from '../own-services/served-by.ts';
 import { healthAnswer } from './health.ts';
 import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
@@ -51,11 +53,12 @@ export interface SharedServer {
 /** The inputs of a `ServedService`. They come from `registry.serve` or from the Fastify plugin. */
 export interface ServedParts {
   readonly service: string;
-  readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver' | 'health'>;
+  readonly options: Pick<ServeOptions, 'id' | 'checks' | 'drainGraceMs' | 'handOver' | 'health'>;
   readonly lifetimes: readonly Lifetime[];
   readonly server: SharedServer;
   readonly log: Pick<NodeLogger, 'warn'>;
-  register(): Promise<Registration>;
+  /** Registers the service, with options that have gone through `marked`. */
+  register(marked: <T extends ServiceOptions>(options: T) => T): Promise<Registration>;
   /** Closes the framework that owns the server. It starts after the drain, and runs while the server closes. */
   closeFramework?(): Promise<void>;
   /** Called when the service no longer uses the server. */
@@ -63,11 +66,12 @@ export interface ServedParts {
 }
 
 export class ServedService implements Served, RunningServer {
-  readonly #registered = new Deferred<Registration>();
-  readonly registered = this.#registered.promise;
+  /** Whether the program has closed the server before it listened. */
+  wasClosed = false;
+  #registered = new Deferred<Registration>();
   readonly #parts: ServedParts;
-  readonly #removals: readonly (() => void)[];
-  readonly #closing = new AbortController();
+  #removals: readonly (() => void)[];
+  #closing = new AbortController();
   /** Aborted when the stop times out. If several callers stop the service, the earliest deadline applies. */
   readonly #deadline = new AbortController();
   #registration: Registration | undefined;
@@ -81,7 +85,19 @@ export class ServedService implements Served, RunningServer {
   constructor(parts: ServedParts) {
     this.#parts = parts;
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
+    for (const other of parts.server.services) {
+      // The program calls `serve` for each attempt to listen.
+      if (other.wasClosed && other.#id === this.#id) other.#retire();
+    }
     parts.server.services.add(this);
+  }
+
+  get registered(): Promise<Registration> {
+    return this.#registered.promise;
+  }
+
+  get awaitsListen(): boolean {
+    return this.#registering === undefined && !this.#isDraining;
   }
 
   get name(): string {
@@ -150,6 +166,21 @@ export class ServedService implements Served, RunningServer {
     this.forget();
   }
 
+  /** Lets a program end that has closed its server before it listened, and seems to have given up. */
+  suspend(): void {
+    this.#rejectAsClosed();
+    for (const remove of this.#removals) remove();
+    this.#closing.abort();
+  }
+
+  /** Undoes `suspend`, because the program tries to listen again after all. */
+  resume(): void {
+    if (!this.awaitsListen || !this.signal.aborted) return;
+    this.#registered = new Deferred();
+    this.#closing = new AbortController();
+    this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
+  }
+
   /** Detaches the service from its registry and its server. */
   forget(): void {
     for (const remove of this.#removals) remove();
@@ -185,9 +216,35 @@ export class ServedService implements Served, RunningServer {
     return !this.#isDraining && this.#parts.server.services.has(this);
   }
 
+  get #id(): string {
+    return this.#parts.options.id ?? this.name;
+  }
+
+  /** Ends the service at once, and leaves the server to its successor. */
+  #retire(): void {
+    this.#isDraining = true;
+    this.#draining ??= Promise.resolve();
+    this.#stopping ??= this.deregister();
+    this.suspend();
+    this.forget();
+  }
+
+  #rejectAsClosed(): void {
+    const message = 'The server was closed before it was registered.';
+    this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
+  }
+
+  /** Adds what the registry must know about the server. A mock registry gets the options as they are. */
+  #marked<T extends ServiceOptions>(input: T): T {
+    const { lifetimes, options } = this.#parts;
+    const builtInChecks = (input.checks ?? []).filter((check) => !options.checks?.includes(check));
+    const server: ServedBy = { builtInChecks, drained: () => this.#draining };
+    return lifetimes.length === 0 ? input : { ...input, [servedBy]: server };
+  }
+
   async #register(failures: number): Promise<void> {
     try {
-      this.#registration = await this.#parts.register();
+      this.#registration = await this.#parts.register((input) => this.#marked(input));
       comeBackWhen(this.#registration, () => this.#isWell());
       this.#registered.resolve(this.#registration);
     } catch (error) {
@@ -227,8 +284,7 @@ export class ServedService implements Served, RunningServer {
   async #drain(waitsFullGrace: boolean): Promise<void> {
     const { server, options } = this.#parts;
     const { signal } = this.#deadline;
-    const message = 'The server was closed before it was registered.';
-    this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
+    this.#rejectAsClosed();
     this.#isDraining = true;
     server.draining();
     const graceMs = options.drainGraceMs ?? (waitsFullGrace ? undefined : 0);

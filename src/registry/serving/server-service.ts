@@ -1,5 +1,6 @@
 /** Builds the service registration for a server: its address, its port and its checks. */
 
+import type { Cluster } from 'node:cluster';
 import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
@@ -9,6 +10,7 @@ import { formatAddress } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { abortable } from '../../node/abort.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
+import { realProcess } from '../../system/built-ins/modules.ts';
 import type { ServiceOptions } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
@@ -43,12 +45,12 @@ export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', p
  * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
  * this process. Otherwise, the check calls the `health` function directly.
  */
-export async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
+export function ownCheckOf(server: Server, options: ServeOptions): OwnCheck {
   const { healthPath: path = healthPathDefault } = options;
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
-  const { isWorker } = (await import('node:cluster')).default;
+  const { isWorker } = realProcess.getBuiltinModule('node:cluster') as unknown as Cluster;
   if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
     return directCheckOf(options);
   }

@@ -99,6 +99,11 @@ export class Traffic {
     }
   }
 
+  /** Turns HTTP keep-alive on again. */
+  serving(): void {
+    this.#drainAt = undefined;
+  }
+
   /** Accepts the connections that wait in the kernel, which would reset them when the port closes. */
   async acceptWaiting(deadline: AbortSignal): Promise<void> {
     const endsAt = steadyNow() + lingerMs;
@@ -177,7 +182,7 @@ export class Traffic {
     } else if (args[1] instanceof ServerResponse && requestEvents.includes(event)) {
       this.#beginResponse(args[0] as IncomingMessage, args[1]);
     } else if (event === 'listening') {
-      this.#drainAt = undefined;
+      this.serving();
     }
   }
 

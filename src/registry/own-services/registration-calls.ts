@@ -1,0 +1,53 @@
+/**
+ * Runs the calls of one registration in order. A report overtakes the calls that cannot change its result, because a
+ * TTL would lapse while it waits for a write that hangs.
+ */
+
+import { errorCode } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { callQueue } from '../../node/call-queue.ts';
+
+/** Maximum number of pending calls on one registration. Further calls fail with `ERR_OVERLOAD`. */
+export const registrationCallsMax = 1_024;
+
+export class RegistrationCalls {
+  /** Queues a call that reports may overtake. */
+  readonly inOrder: ReturnType<typeof callQueue>;
+  #barriers = 0;
+
+  constructor(name: string) {
+    this.inOrder = callQueue(registrationCallsMax, () => {
+      const message = `${registrationCallsMax} calls for ${name} are waiting already. Await them.`;
+      return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
+    });
+  }
+
+  get hasBarrier(): boolean {
+    return this.#barriers > 0;
+  }
+
+  /** Queues a call that reports must wait for, such as one that starts or stops checks. */
+  async barrier<T>(call: () => Promise<T>): Promise<T> {
+    this.#barriers += 1;
+    try {
+      return await this.inOrder(call);
+    } finally {
+      this.#barriers -= 1;
+    }
+  }
+
+  /** Makes a call at once. Later calls wait for it. If the registrar has lost the service, `retry` runs in order. */
+  overtake<T>(call: () => Promise<T>, retry: () => Promise<T>): Promise<T> {
+    const early = call();
+    const queued = this.inOrder(() =>
+      early.catch((error: unknown) => (errorCode(error) === 'ERR_STATE' ? retry() : early)),
+    );
+    return Promise.race([early.catch(() => queued), queued]);
+  }
+}
+
+/** A rejection handler for a call that has nothing left to do if an earlier call has deregistered the service. */
+export function ignoreDeregistered(error: unknown): undefined {
+  if (FolkmootError.is(error) && error.details['state'] === 'deregistered') return undefined;
+  throw error;
+}

@@ -1,0 +1,148 @@
+/** The ordinary habits of a server's program: it retries `listen`, restarts, changes its checks and reuses objects. */
+
+import { once } from 'node:events';
+import { Agent, createServer, get } from 'node:http';
+import type { Server } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { describe, expect, it } from 'vitest';
+
+import { readinessOf } from '../../src/index.ts';
+import { createRegistry } from '../../src/registry/index.ts';
+import type { Registry } from '../../src/registry/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
+
+async function play(program: (registry: Registry) => Promise<void>): Promise<void> {
+  const options = { nodes: ['one'], seed: 1, node: { logger: false } } as const;
+  const cluster = await startCluster(options, (node) => createRegistry(node));
+  await cluster.call('one', program);
+}
+
+const closed = { code: 'ERR_STATE', details: { state: 'closed' } };
+
+describe('a served server whose port is in use', () => {
+  const retries = {
+    'at once': (server: Server) => server.close().listen(80),
+    'in the callback': (server: Server) => server.close(() => server.listen(80)),
+    'after a pause': (server: Server) =>
+      server.close(() => setTimeout(() => server.listen(80), 500)),
+  };
+
+  it.each(Object.entries(retries))('is listed if it closes, and listens again %s', (when, retry) =>
+    play(async (registry) => {
+      const predecessor = createServer().listen(80);
+      setTimeout(() => predecessor.close(), 2_700);
+      const server = createServer().on('error', () => setTimeout(() => retry(server), 1_000));
+      const served = await registry.serve('web', server.listen(80));
+      const { registered } = served;
+      await sleep(10_000);
+      expect(registry.resolve('web')).toMatchObject([{ port: 80 }]);
+      expect([server.listening, served.signal.aborted]).toEqual([true, false]);
+      expect(await served.registered).toBe(served.registration);
+      expect(served.registered === registered).toBe(when !== 'after a pause');
+      await registry.stop();
+      expect(server.listening).toBe(false);
+    }),
+  );
+
+  it('gets its rejection if it gives up, and no longer keeps the process from being ready', () =>
+    play(async (registry) => {
+      createServer().listen(80);
+      const server = createServer();
+      const served = await registry.serve('web', server);
+      await once(server.listen(80), 'error');
+      await server[Symbol.asyncDispose]();
+      await expect(served.registered).rejects.toMatchObject(closed);
+      expect(served.signal.aborted).toBe(true);
+      expect(readinessOf(registry).status).toBe('ready');
+      await registry.stop();
+    }));
+
+  it.each([false, true])('may call serve for each attempt; after it listens: %s', (isLate) =>
+    play(async (registry) => {
+      createServer().listen(80);
+      const server = createServer();
+      const first = await registry.serve('web', server);
+      await once(server.listen(80), 'error');
+      await once(server.close(), 'close');
+      server.listen(81);
+      if (isLate) await sleep(100);
+      const second = await registry.serve('web', server, { tags: ['new'] });
+      await first.stop();
+      await registry.waitFor('web', { tag: 'new' });
+      expect(readinessOf(registry).status).toBe('ready');
+      await second.stop();
+      expect(server.listening).toBe(false);
+    }),
+  );
+});
+
+describe('a served server', () => {
+  it('rejects `registered` if it closes during serve', () =>
+    play(async (registry) => {
+      for (const server of [createServer(), createServer().listen(80)]) {
+        const serving = registry.serve('web', server);
+        await once(server.close(), 'close');
+        await expect((await serving).registered).rejects.toMatchObject(closed);
+      }
+      await sleep(1_000);
+      expect(registry.registrations.size).toBe(0);
+    }));
+
+  it('can close, listen and be served again, in quick succession', () =>
+    play(async (registry) => {
+      const server = createServer();
+      for (const port of [80, 81, 82]) {
+        await registry.serve('web', server.listen(port), { drainGraceMs: 0 });
+        expect(registry.resolve('web', { healthy: false })).toMatchObject([{ port }]);
+        await once(server.close(), 'close');
+      }
+    }));
+
+  it('finishes its hand-over before its successor takes the id', () =>
+    play(async (registry) => {
+      const old = createServer().listen(80);
+      const { signal } = await registry.serve('web', old, { handOver: () => sleep(5_000) });
+      old.close();
+      await registry.serve('web', createServer().listen(81));
+      expect(signal.aborted).toBe(true);
+    }));
+
+  it('keeps connections alive again if a new service replaces its stopping one', () =>
+    play(async (registry) => {
+      const server = createServer((_, response) => response.end(`${response.shouldKeepAlive}`));
+      const first = await registry.serve('web', server.listen(80));
+      await Promise.all([first.stop(), registry.serve('web', server)]);
+      const asked = get('http://one/', { agent: new Agent({ keepAlive: true }) });
+      expect(await text((await once(asked, 'response'))[0])).toBe('true');
+    }));
+
+  it('keeps its built-in checks in an update, and leaves the list when it is sick', () =>
+    play(async (registry) => {
+      let isWell = true;
+      const options = { health: () => isWell, checks: [{ name: 'old', run: () => true }] };
+      const web = await (
+        await registry.serve('web', createServer().listen(80), options)
+      ).registered;
+      const names = () => web.instance?.checks.map(({ name }) => name);
+      await web.update({ checks: [{ name: 'health', run: () => true }] });
+      expect(names()).toEqual(['event-loop', 'health']);
+      await expect(web.update({ checks: [{ ttlMs: -1 }] })).rejects.toThrow('checks[0].ttlMs');
+      await web.update({ checks: [{ name: 'disk', run: () => true }] });
+      expect(names()).toEqual(['health', 'event-loop', 'disk']);
+      await registry.waitFor('web');
+      isWell = false;
+      await sleep(45_000);
+      expect(web.instance?.status).toBe('critical');
+    }));
+
+  it('is registered with the options as they were at the call of serve', () =>
+    play(async (registry) => {
+      const [server, options] = [createServer(), { tags: ['v1'] }];
+      await registry.serve('web', server, options);
+      options.tags.push('v2');
+      server.listen(80);
+      expect(await registry.waitFor('web')).toMatchObject([{ tags: ['v1'] }]);
+    }));
+});
