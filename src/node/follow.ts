@@ -17,8 +17,8 @@ export interface PeerHandler<Peer> {
   /** Called for each peer. See {@link Follower} for when `signal` is aborted, and when the call is retried. */
   join(peer: Peer, signal: AbortSignal): unknown;
   /**
-   * Called when a peer goes away. It is not called if `join` threw for that peer. If the peer comes back, the next call
-   * of `join` waits until `leave` has finished.
+   * Called when a peer goes away. It is not called if `join` has thrown for that peer, but it can run while `join` is
+   * pending. If the peer comes back, the next call of `join` waits until `leave` has finished.
    */
   leave(peer: Peer): unknown;
 }
