@@ -55,7 +55,7 @@ export const callSections: Sections = {
         'core/catalogue/owner.ts': [
           '{putsWaitingMax} registry calls that wait for their broadcast',
         ],
-        'registry/own-services/local-registration.ts': [
+        'registry/own-services/registration-calls.ts': [
           '{registrationCallsMax} pending calls on one registration',
         ],
         'clients/routing/upstream.ts': ['{waitingMax} client requests that wait for an instance'],
