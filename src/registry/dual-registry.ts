@@ -2,13 +2,14 @@
 
 import type { Server } from 'node:net';
 
-import { Subject, tap } from 'rxjs';
+import { defer, Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { isObject } from '../model/is-object.ts';
 import { checked, parseOptions } from '../model/option-table.ts';
 import { warnOfCallback } from '../model/usage-warning.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
+import { Pacer } from '../system/pacer.ts';
 import { within } from '../system/within.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
@@ -248,9 +249,20 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
     warnOfCallback('watch', arguments);
     const { settleMs: _settleMs, ...selection } = options ?? {};
     const changes$ = this.#read.watch(target as string, options);
-    return changes$.pipe(
-      tap(({ instances }) => this.#compare(target, 'watch', instances, selection)),
-    ) as Observable<never>;
+    return defer(() => {
+      const pacer = new Pacer();
+      return changes$.pipe(
+        tap({
+          next: ({ instances }) => {
+            // A comparison reads the lists of both registries.
+            pacer.run(2 * instances.length, () =>
+              this.#compare(target, 'watch', instances, selection),
+            );
+          },
+          finalize: () => pacer.cancel(),
+        }),
+      );
+    }) as Observable<never>;
   }
 
   async waitFor(target: Target, options?: WaitForOptions): Promise<readonly never[]> {

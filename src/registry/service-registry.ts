@@ -9,7 +9,6 @@ import { warnOfCallback } from '../model/usage-warning.ts';
 import { warnOfNonObject } from '../model/known-options.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { PartitionStatus } from '../model/partition-status.ts';
-import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput } from '../model/service.ts';
 import { admitSignal } from '../node/abort.ts';
 import type { WaitOptions } from '../node/abort.ts';
@@ -40,7 +39,6 @@ import type {
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './options/service-values.ts';
-import { positionOf } from './view/instance-list.ts';
 import { OwnRegistrations } from './own-services/own-registrations.ts';
 import type { FolkmootPartitions, FolkmootRegistry, PartitionsOptions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
@@ -139,11 +137,7 @@ export class ServiceRegistry implements FolkmootRegistry {
 
   /** Returns a node's own checks and maintenance state as an instance, or `undefined` if the node has neither. */
   nodeRecord(node: string): ServiceInstance | undefined {
-    const records = this.listed(nodeRecordService);
-    // Search by node name only, because the id of the node's record can vary.
-    // The id gets a suffix if several processes share the node.
-    const found = records[positionOf({ node, id: '' }, records)];
-    return found?.node === node ? found : undefined;
+    return this.#parts.view.index.nodeRecord(node);
   }
 
   /** The network coordinates of the members. Reading them starts a refresh if they are more than 10 s old. */

@@ -49,7 +49,7 @@ export class OwnRegistrations {
         return status !== 'left' && status !== 'failed';
       },
       instance: (node, id) => index.instance(node, id),
-      nodeRecord: (node) => index.instancesOf(nodeRecordService).find((one) => one.node === node),
+      nodeRecord: (node) => index.nodeRecord(node),
       changed$: merge(view.changed$, host?.node?.member$ ?? EMPTY),
     });
   }

@@ -4,7 +4,7 @@ import { nameKey, nodeRecordService, recordStatus, spellingIn } from '../../mode
 import { hasTimeoutRemark } from '../../model/timeout-remark.ts';
 import type { ServiceInstance, ServiceSummary } from '../api.ts';
 import type { KnownService } from './catalogue-store.ts';
-import { byNodeAndId, InstanceList } from './instance-list.ts';
+import { byNodeAndId, InstanceList, positionOf } from './instance-list.ts';
 
 /** The fields of an instance that this node computes locally, instead of copying them from the service record. */
 export interface InstanceState {
@@ -86,6 +86,15 @@ export class ServiceIndex {
     return Array.from(listed, ({ instance }) => instance)
       .filter(({ service }) => service !== nodeRecordService)
       .sort(byNodeAndId);
+  }
+
+  /** The record that holds a node's own checks and maintenance. */
+  nodeRecord(node: string): ServiceInstance | undefined {
+    const records = this.instancesOf(nodeRecordService);
+    // Search by node name only, because the id of the node's record can vary.
+    // The id gets a suffix if several processes share the node.
+    const found = records[positionOf({ node, id: '' }, records)];
+    return found?.node === node ? found : undefined;
   }
 
   /** Corrects the letter case of a node's name. If the node offers no services, the name is returned unchanged. */

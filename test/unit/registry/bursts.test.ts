@@ -9,6 +9,7 @@ import { Router } from '../../../src/clients/routing/router.ts';
 import { partitionsMetaKey } from '../../../src/model/partitions-meta.ts';
 import { MemberFollowers } from '../../../src/node/follow-members.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
+import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import { decodeClaim, encodeClaim } from '../../../src/registry/partitions/claim.ts';
 import type { Claim } from '../../../src/registry/partitions/claim.ts';
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
@@ -72,6 +73,11 @@ const readers: Record<string, (registry: ServiceRegistry) => unknown> = {
   },
   'a gRPC channel': (registry) => channelOf(registry),
   'a reader of partitions': (registry) => registry.partitions('log', { count: size }),
+  'a watch of a dual registry': (registry) => {
+    const dual = dualRegistry({ read: registry, shadow: registry });
+    dual.disagreement$.subscribe();
+    dual.watch('log').subscribe();
+  },
 };
 
 it.each(Object.keys(readers))(
