@@ -247,7 +247,7 @@ export function describeRegistry(contract: Contract): void {
       subscription.unsubscribe();
     });
 
-    it('serves clients', async () => {
+    it('lets an HTTP client call a service by name', async () => {
       await using server = await startHttp();
       const registration = await a.register({
         service: 'web',
@@ -262,7 +262,7 @@ export function describeRegistry(contract: Contract): void {
       await registration.deregister();
     });
 
-    it('loses a process that is killed, and has it once when it is back', async () => {
+    it('drops the instance of a killed process, and lists it once after its restart', async () => {
       const service = { service: 'mortal', address: '127.0.0.1', port: 9_999 };
       await using first = await offer('mortal-1', service);
       await resolved(b, 'mortal', 1);
@@ -274,7 +274,7 @@ export function describeRegistry(contract: Contract): void {
       await again.kill();
     });
 
-    it('closes with all that it offers', async () => {
+    it('deregisters all its services when it is closed', async () => {
       const c = await world.open('c');
       await c.register({ service: 'closing', port: 1 });
       await resolved(b, 'closing', 1);
@@ -288,7 +288,7 @@ export function describeRegistry(contract: Contract): void {
     also?.(() => ({ a, b }));
 
     describe.runIf(hasServer)('when its server fails', { tags: 'long' }, () => {
-      it('keeps what was known, marked as stale, and catches up without a double', async () => {
+      it('keeps the known instances as stale, and catches up without duplicates', async () => {
         const { server } = world as Required<World>;
         const far = await a.register({ service: 'far', port: 1 });
         const near = await b.register({ service: 'near', port: 1 });
