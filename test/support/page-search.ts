@@ -25,10 +25,9 @@ export async function searchFor(page: Page, text: string): Promise<void> {
 
 /** Checks that a search for the whole text of a row finds that row, and that a search for other text hides it. */
 export async function expectEachRowFound(page: Page): Promise<void> {
-  // A hidden page does not poll, so no round trip changes between reading a row and searching for it.
-  await page.evaluate(
-    "void Object.defineProperty(document, 'hidden', { configurable: true, value: true })",
-  );
+  // The map gets no new round trips meanwhile, or a row could change between reading it and searching for it.
+  await page.evaluate(`window.plainFetch = fetch;
+    window.fetch = (url, init) => url.includes('places') ? new Promise(() => {}) : plainFetch(url, init)`);
   const rows = await rowsOf(page);
   expect(rows).not.toEqual([]);
   for (const row of rows) {
@@ -39,5 +38,5 @@ export async function expectEachRowFound(page: Page): Promise<void> {
   }
   await searchFor(page, '');
   await expectSoon(async () => expect(await rowsOf(page)).toHaveLength(rows.length));
-  await page.evaluate('delete document.hidden');
+  await page.evaluate('window.fetch = plainFetch');
 }
