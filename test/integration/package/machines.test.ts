@@ -2,17 +2,10 @@
 // @module-tag long
 
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const page = readFileSync(join(root, 'docs/reference/MACHINES.md'), 'utf8');
@@ -21,8 +14,7 @@ const programs = Array.from(page.matchAll(/^```ts\n(.*?)^```$/gms), ([, code = '
 /** A project in which both the programs and Folkmoot import the package `xstate`. */
 function projectWith(xstate: string): string {
   mkdirSync(join(root, '.cache'), { recursive: true });
-  const project = mkdtempSync(join(root, '.cache', 'machines-'));
-  onTestFinished(() => rmSync(project, { recursive: true }));
+  const project = folderUntil(onTestFinished, join(root, '.cache'));
   for (const name of ['dist', 'package.json'])
     cpSync(join(root, name), join(project, 'node_modules/folkmoot', name), {
       recursive: true,
