@@ -4,6 +4,7 @@ import type { Scenario } from './harness/scenario.ts';
 import { age } from './scenarios/age.ts';
 import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';
+import { changes } from './scenarios/changes.ts';
 import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
 import { detection } from './scenarios/detection.ts';
@@ -38,6 +39,7 @@ export const scenarios: readonly Scenario[] = [
   eventRate,
   eventSize,
   registry,
+  changes,
   scale,
   largeJoin,
   readers,

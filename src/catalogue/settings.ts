@@ -45,8 +45,8 @@ export interface CatalogueStart {
 }
 
 export const catalogueDefaults: CatalogueLimits = {
-  bytesPerSecondMax: 8 * 1024,
-  burstBytesMax: 32 * 1024,
+  bytesPerSecondMax: 128 * 1024,
+  burstBytesMax: 256 * 1024,
   changeSetsPerSecondMax: 5,
   changeSetsBurstMax: 20,
   ...highestNodeLimits,

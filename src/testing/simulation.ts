@@ -16,6 +16,7 @@
  */
 
 import { isMap } from '../model/realms.ts';
+import { bandwidthOf } from '../catalogue/bandwidth.ts';
 import { catalogueDefaults } from '../catalogue/settings.ts';
 import type { CatalogueLimits } from '../catalogue/settings.ts';
 import type { Address } from '../model/address.ts';
@@ -230,7 +231,10 @@ export class Simulation {
   openRegistry(id: string, limits: Partial<CatalogueLimits> = {}): PendingCommand {
     const node = this.#running(id);
     const wallMs = node.clock.wall(this.now);
-    const start = node.catalogueSide.opening({ ...catalogueDefaults, ...limits }, wallMs);
+    const start = node.catalogueSide.opening(
+      { ...catalogueDefaults, ...limits, ...bandwidthOf(limits) },
+      wallMs,
+    );
     return node.command({ kind: 'open-catalogue', start });
   }
 

@@ -184,7 +184,7 @@ describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
 
   it('change within the budget of bytes, however often', () => {
     const { byName, createEngine } = receivedBytes();
-    const sim = cluster({ createEngine });
+    const sim = cluster({ createEngine, registry: { bytesPerSecondMax } });
     sim.runUntilCataloguesConverged({ withinMs: 30_000 });
     sim.run(15_000);
     /** One change of some node after the other. */

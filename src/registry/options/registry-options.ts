@@ -1,5 +1,6 @@
 /** The options of a registry, with their defaults and their validation. */
 
+import { bandwidthOf } from '../../catalogue/bandwidth.ts';
 import { narrowDefaults } from '../../catalogue/narrow-part.ts';
 import { catalogueDefaults } from '../../catalogue/settings.ts';
 import type { CatalogueLimits, NarrowLimits } from '../../catalogue/settings.ts';
@@ -197,7 +198,8 @@ function objectOf(option: string, input: unknown, example: string): object {
 }
 
 function parseLimits(option: string, input: unknown): RegistryLimits {
-  return parseOptions(registryLimitOptions, objectOf(option, input, '{ tagsMax: 64 }'), option);
+  const given = objectOf(option, input, '{ tagsMax: 64 }');
+  return { ...parseOptions(registryLimitOptions, given, option), ...bandwidthOf(given) };
 }
 
 /**

@@ -227,8 +227,8 @@ describe('the options of the registry', () => {
     expect(resolveRegistryOptions({})).toEqual({
       zone: '',
       limits: {
-        bytesPerSecondMax: 8_192,
-        burstBytesMax: 32_768,
+        bytesPerSecondMax: 131_072,
+        burstBytesMax: 262_144,
         changeSetsPerSecondMax: 5,
         changeSetsBurstMax: 20,
         recordBytesMax: 4_096,

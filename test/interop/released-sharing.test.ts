@@ -1,0 +1,46 @@
+/** The processes that share a node can be upgraded one by one, although the default limits have changed. */
+// @module-tag long
+
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+
+import { Child } from '../support/child.ts';
+import { freePort } from '../support/ports.ts';
+import { present, releaseOf } from '../support/releases.ts';
+import { folderUntil } from '../support/temporary-folder.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const release = releaseOf('0.8.0');
+
+const program = `
+const { root, options, limits } = JSON.parse(process.argv[1]);
+const { createNode } = await import(root + '/dist/index.js');
+const { createRegistry } = await import(root + '/dist/registry/index.js');
+const node = await createNode({ ...options, name: 'shared', logger: false });
+console.log(await createRegistry(node, { limits }).then(() => 'opened', (error) => error.code));
+`;
+
+describe.skipIf(!release.isReady).each([
+  ['0.8.0', release.root, present],
+  ['the current version', present, release.root],
+])('a shared node that runs in %s', (_name, first, second) => {
+  it.each([{}, { bytesPerSecondMax: 128 * 1_024 }])(
+    'accepts a process of the other version only with the same limits %j',
+    async (limits) => {
+      const bind = `127.0.0.1:${await freePort('127.0.0.1')}`;
+      const options = { bind, sharedSocket: join(folderUntil(onTestFinished), 'node.sock') };
+      const open = async (root: string, given: object) => {
+        const input = JSON.stringify({ root: pathToFileURL(root), options, limits: given });
+        const args = ['--input-type=module', '-e', program, input];
+        const child = new Child({ command: process.execPath, args });
+        onTestFinished(() => child.kill());
+        await waitFor(() => child.lines.length > 0, { describe: 'an answer', deadlineMs: 60_000 });
+        return child.lines[0];
+      };
+      expect(await open(first, limits)).toBe('opened');
+      expect(await open(second, limits)).toBe('opened');
+      expect(await open(second, { bytesPerSecondMax: 1_024 })).toBe('ERR_OPTION');
+    },
+  );
+});
