@@ -20,6 +20,7 @@ import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
 import { challengeReturned, reconnect, reconnectFailed } from './membership/failed-members.ts';
 import { GossipRounds } from './gossip/gossip-rounds.ts';
+import { GroupCheck } from './detection/group-check.ts';
 import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './joining/join-batch.ts';
 import { Joins, unexpectedReply } from './joining/joins.ts';
@@ -45,6 +46,7 @@ import {
 import { oldEventsOf, Rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
+import { RecentDeaths } from './detection/recent-deaths.ts';
 import { resume } from './resume.ts';
 import { SelfCheck } from './detection/self-check.ts';
 import { ignoredBefore } from './start-times.ts';
@@ -58,12 +60,14 @@ const noCoordinates: CoordinateView = new Map();
 
 export class Engine {
   readonly #ctx: Context;
-  readonly #verifications = new Verifications();
   readonly #selfCheck = new SelfCheck();
   readonly #prober = new Prober((ctx) => this.#selfCheck.start(ctx));
   readonly #demandProbes = new DemandProbes();
   readonly #tethers = new Tethers();
-  readonly #deathChecks = new DeathChecks(this.#tethers);
+  readonly #recentDeaths = new RecentDeaths();
+  readonly #verifications = new Verifications(this.#recentDeaths);
+  readonly #deathChecks = new DeathChecks(this.#tethers, this.#recentDeaths);
+  readonly #groupCheck = new GroupCheck(this.#tethers, this.#deathChecks, this.#recentDeaths);
   readonly #nameContests = new NameContests(this.#deathChecks);
   readonly #queries: Queries;
   readonly #conflict = new NameVote();
@@ -210,7 +214,9 @@ export class Engine {
         return this.#exchangeFailed(input.exchange, input.failure);
       case 'tether-closed': {
         const name = this.#tethers.closed(ctx, input.tether);
-        if (name !== undefined && !input.hasParted) this.#deathChecks.begin(ctx, name);
+        if (name === undefined || input.hasParted) return;
+        this.#deathChecks.begin(ctx, name);
+        if (input.isClean === true) this.#groupCheck.tetherEnded(ctx);
         return;
       }
       case 'verdict':
@@ -293,6 +299,10 @@ export class Engine {
         return this.#catalogue.fire(timer);
       case 'tethers':
         return this.#tethers.review(ctx);
+      case 'group-check':
+        return this.#groupCheck.due(ctx);
+      case 'recent-deaths':
+        return this.#recentDeaths.due(ctx);
       case 'name-contest':
         return this.#nameContests.due(ctx, timer.name, timer.token);
       case 'join-batch':
@@ -385,7 +395,10 @@ export class Engine {
     if (purpose?.kind === 'catalogue-pull' || purpose?.kind === 'fetch-outputs') {
       return this.#catalogue.failed(purpose, failure);
     }
-    if (purpose?.kind === 'tether') return this.#tethers.failed(ctx, purpose.name);
+    if (purpose?.kind === 'tether') {
+      if (failure.reason === 'refused') this.#groupCheck.tetherRefused(ctx);
+      return this.#tethers.failed(ctx, purpose.name);
+    }
     if (purpose?.kind === 'reconnect') return reconnectFailed(ctx, purpose, failure);
     if (purpose?.kind === 'push-pull') {
       const { name: member } = purpose;
@@ -404,6 +417,7 @@ export class Engine {
     this.#demandProbes.abandon(ctx);
     ctx.suspicions.postpone(ctx, forMs);
     this.#deathChecks.paused(ctx);
+    this.#groupCheck.paused(ctx);
     ctx.outputs.push({ kind: 'paused', forMs, at: ctx.now });
   }
 }

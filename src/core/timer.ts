@@ -59,6 +59,10 @@ export type Timer =
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }
   /** Time to open missing tethers and close surplus ones. */
   | { readonly kind: 'tethers' }
+  /** Time for the next round of the check of a group that may have ended. */
+  | { readonly kind: 'group-check' }
+  /** Time to send the recent verdicts on dead processes to the other members. */
+  | { readonly kind: 'recent-deaths' }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
   /** Time to retry a join. The last attempt found another member with this node's name, but that member seems dead. */

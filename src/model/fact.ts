@@ -44,7 +44,12 @@ export type Cause = Grounds & CauseKind;
 
 type CauseKind =
   /** This node learnt of the change by gossip. `via` is the `ip:port` of the sender. */
-  | { readonly kind: 'gossip'; readonly via: string }
+  | {
+      readonly kind: 'gossip';
+      readonly via: string;
+      /** Set if a suspected member has refused a connection, soon after this node has seen a process end. */
+      readonly wasRefused?: boolean;
+    }
   | { readonly kind: 'push-pull'; readonly via: string }
   /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }

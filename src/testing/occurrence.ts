@@ -67,6 +67,7 @@ export type Occurrence<Node = unknown> =
       readonly kind: 'tether-closed';
       readonly tether: number;
       readonly hasParted: boolean;
+      readonly isClean?: boolean;
     })
   | (AtNode<Node> & { readonly kind: 'resume'; readonly pauses: number })
   /** A callback that the user of the simulation has scheduled. */

@@ -93,5 +93,11 @@ export const releases: readonly TestedRelease[] = [
       ],
     },
   },
-  { version: '0.8.0', leftOut: {} },
+  {
+    version: '0.8.0',
+    leftOut: {
+      // The hash covers a run in which two neighbours end, and nobody checks the members that follow them.
+      assertsWrongResult: ['has the hash that was recorded'],
+    },
+  },
 ];

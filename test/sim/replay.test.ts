@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 9f40fcbd17ea9490",
-        "seed 20260801: fc2d27799754c6d3",
-        "seed 4294967295: 39ae15f1e615f984",
+        "seed 1: ce9e2c5a0409f878",
+        "seed 20260801: 09da17c309c8e684",
+        "seed 4294967295: 66c97387fb76a70e",
       ]
     `);
   });

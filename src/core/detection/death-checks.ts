@@ -13,8 +13,9 @@ import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
-import { applyDead, applySuspect } from '../membership/nodes.ts';
+import { applySuspect } from '../membership/nodes.ts';
 import { addressOf, pingFor, pingOverTcp } from './prober.ts';
+import type { RecentDeaths } from './recent-deaths.ts';
 import type { Tethers } from './tethers.ts';
 
 /** Maximum number of death checks that run at the same time. SWIM's probes detect any further deaths. */
@@ -24,7 +25,7 @@ export const deathChecksMax = 64;
 export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
 /** Number of refused connections after which a node reports the checked process as dead. */
-const refusalsWanted = 2;
+export const refusalsWanted = 2;
 
 /** Delay before the next connection attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;
@@ -60,10 +61,17 @@ interface Check {
 export class DeathChecks {
   readonly #running = new Map<string, Check>();
   readonly #tethers: Tethers;
+  readonly #deaths: RecentDeaths;
   #reportBudget: TokenBucket | undefined;
 
-  constructor(tethers: Tethers) {
+  constructor(tethers: Tethers, deaths: RecentDeaths) {
     this.#tethers = tethers;
+    this.#deaths = deaths;
+  }
+
+  /** Whether a check of this member is running. */
+  has(name: string): boolean {
+    return this.#running.has(name);
   }
 
   /** Starts to check whether a process is alive, usually because its tether has closed. */
@@ -213,7 +221,7 @@ export class DeathChecks {
     }
     this.#end(ctx, check);
     const from = ctx.options.name;
-    applyDead(ctx, { kind: 'dead', incarnation, node: name, from }, causeOf(ctx, check));
+    this.#deaths.declare(ctx, { kind: 'dead', incarnation, node: name, from }, causeOf(ctx, check));
   }
 
   /** Marks the node as suspect instead of failed, because no other node has confirmed its death. */

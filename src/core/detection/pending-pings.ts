@@ -13,6 +13,7 @@ type PingPurpose =
   | 'relay'
   | 'user'
   | 'death-check'
+  | 'group-check'
   | 'verification'
   | 'self-check'
   | 'address-check'

@@ -223,7 +223,7 @@ export function pingFor(ctx: PingScope, target: { readonly name: string }, seque
 }
 
 /** Builds the request that a relay node pings `target` on behalf of this node. */
-function indirectPingFor(
+export function indirectPingFor(
   ctx: DetectionScope,
   target: Member,
   { sequence, nack }: Pick<IndirectPing, 'sequence' | 'nack'>,

@@ -185,6 +185,11 @@ export class Tethers {
     return new Set(Array.from(this.#established.values(), ({ name }) => name));
   }
 
+  /** Whether a member has answered a request for a tether as a Serf agent does. */
+  isUnsupportedBy(member: Member): boolean {
+    return this.#passedOverUntil(member) === Infinity;
+  }
+
   /** How many more tethers this node needs. Pending tethers are treated as open. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#established.size - this.#dialling.size);

@@ -17,6 +17,7 @@ import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
 import { pingFor, pingOverTcp } from './prober.ts';
+import type { RecentDeaths } from './recent-deaths.ts';
 import type { Suspicion } from './suspicions.ts';
 
 /** Maximum number of verifications that run at the same time. The others wait. This limits the pings to dead hosts. */
@@ -42,11 +43,17 @@ interface Verification {
   progress: number;
   /** The time by which a live member has acked the first ping. */
   ackDueAt: number;
+  wasRefused: boolean;
 }
 
 export class Verifications {
   readonly #byName = new Map<string, Verification>();
   readonly #waiting = new Set<Verification>();
+  readonly #deaths: RecentDeaths;
+
+  constructor(deaths: RecentDeaths) {
+    this.#deaths = deaths;
+  }
 
   /** Handles a dead message from another node. */
   heard(ctx: DetectionScope, dead: Dead, cause: Cause): void {
@@ -115,6 +122,7 @@ export class Verifications {
       sequence: undefined,
       progress: 0,
       ackDueAt: Infinity,
+      wasRefused: false,
     };
     this.#byName.set(target.name, verification);
     this.#waiting.add(verification);
@@ -137,6 +145,7 @@ export class Verifications {
         if (reason !== 'refused') return;
         // A refusal may come from a proxy, so it counts only once the ack is overdue.
         verification.progress = 1;
+        verification.wasRefused = true;
         this.#due(ctx, verification, sequence);
       },
       due: () => this.#due(ctx, verification, sequence),
@@ -150,11 +159,13 @@ export class Verifications {
   /** Lets the accusation take effect, unless the member has refuted it in the meantime. */
   #confirm(ctx: DetectionScope, verification: Verification): void {
     this.#remove(ctx, verification);
-    const { target, verdict, expired } = verification;
+    const { target, verdict, expired, wasRefused } = verification;
     if (isCurrent(ctx, verification)) {
       const suspicion = ctx.suspicions.get(target.name);
       if (suspicion !== undefined) suspicion.verifiedAt = ctx.now;
-      if (verdict !== undefined) applyDead(ctx, verdict.dead, verdict.cause);
+      if (verdict !== undefined && wasRefused)
+        this.#deaths.declare(ctx, verdict.dead, verdict.cause);
+      else if (verdict !== undefined) applyDead(ctx, verdict.dead, verdict.cause);
       else if (suspicion !== undefined && suspicion === expired) expireSuspicion(ctx, suspicion);
     }
     this.#startWaiting(ctx);

@@ -14,6 +14,7 @@ interface EndedExchange {
 interface TetherEnd {
   readonly tether: number;
   readonly hasParted: boolean;
+  readonly isClean?: boolean;
 }
 
 export class KernelBuffer<Node> {

@@ -287,11 +287,11 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /** Called when the kernel reports that a tether has closed. */
-  tetherClosed({ tether, hasParted }: Omit<TetherClosed, 'kind'>): void {
+  tetherClosed({ tether, hasParted, isClean = false }: Omit<TetherClosed, 'kind'>): void {
     if (!this.isUp) return;
-    if (this.isPaused) return this.inbox.pushTetherEnd({ tether, hasParted });
+    if (this.isPaused) return this.inbox.pushTetherEnd({ tether, hasParted, isClean });
     this.#trace('tether', `${tether} ${hasParted ? 'released' : 'closed'}`);
-    this.#step({ kind: 'tether-closed', tether, hasParted });
+    this.#step({ kind: 'tether-closed', tether, hasParted, isClean });
   }
 
   /** Records that the engine has started an exchange. */

@@ -15,6 +15,9 @@ interface Link {
   readonly ends: readonly [End, End];
 }
 
+/** How a tether closes: with the close notice, by the end of a process, or by a middlebox. */
+type Closing = 'notice' | 'death' | 'reset';
+
 export class TetherLinks {
   readonly #world: World<SimulatedNode>;
   readonly #network: SimulatedNetwork;
@@ -35,7 +38,8 @@ export class TetherLinks {
     const other = { node: listener, epoch: listener.epoch, tether };
     const link: Link = { ends: [one, other] };
     // If the connecting node has died in the meantime, close the listening node's end of the connection.
-    if (!dialler.isUp || dialler.epoch !== diallerEpoch) return this.#close(other, dialler, false);
+    if (!dialler.isUp || dialler.epoch !== diallerEpoch)
+      return this.#close(other, dialler, 'death');
     for (const { node } of link.ends) this.#of(node).add(link);
   }
 
@@ -43,7 +47,7 @@ export class TetherLinks {
   release(node: SimulatedNode, tether: number): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node && end.tether === tether);
-      if (own !== undefined) this.#end(link, own, true);
+      if (own !== undefined) this.#end(link, own, 'notice');
     }
   }
 
@@ -51,7 +55,7 @@ export class TetherLinks {
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);
-      if (own !== undefined && !isHostDown) this.#end(link, own, false);
+      if (own !== undefined && !isHostDown) this.#end(link, own, 'death');
     }
     this.#links.delete(node);
   }
@@ -59,14 +63,14 @@ export class TetherLinks {
   /** Closes both ends of a node's tethers, as a middlebox does that has lost its state. */
   reset(node: SimulatedNode): void {
     for (const link of this.#of(node)) {
-      for (const end of link.ends) this.#end(link, end, false);
+      for (const end of link.ends) this.#end(link, end, 'reset');
     }
   }
 
-  #end(link: Link, own: End, hasParted: boolean): void {
+  #end(link: Link, own: End, closing: Closing): void {
     for (const end of link.ends) {
       this.#of(end.node).delete(link);
-      if (end !== own) this.#close(end, own.node, hasParted);
+      if (end !== own) this.#close(end, own.node, closing);
     }
   }
 
@@ -74,7 +78,7 @@ export class TetherLinks {
    * Tells `node` that its peer has closed the tether between them. If the network path from the peer is cut, `node`
    * gets no notification and must rely on its failure detector.
    */
-  #close({ node, epoch, tether }: End, from: SimulatedNode, hasParted: boolean): void {
+  #close({ node, epoch, tether }: End, from: SimulatedNode, closing: Closing): void {
     const route = { from: from.index, to: node.index };
     const flightMs = this.#network.flight(route, from.networkRandom);
     if (flightMs === undefined) return;
@@ -84,7 +88,8 @@ export class TetherLinks {
       node,
       epoch,
       tether,
-      hasParted,
+      hasParted: closing === 'notice',
+      isClean: closing !== 'reset',
       time,
     });
   }

@@ -26,14 +26,18 @@ export class TetherKeeper {
     this.#connections.set(tether, connection);
     connection.keepAlive();
     let hasParted = hasEarlyNotice;
+    let isClean = false;
     return {
       data: () => {
         hasParted = true;
       },
-      ended: () => connection.destroy(),
+      ended: () => {
+        isClean = true;
+        connection.destroy();
+      },
       closed: () => {
         if (this.#connections.delete(tether))
-          this.#report({ kind: 'tether-closed', tether, hasParted });
+          this.#report({ kind: 'tether-closed', tether, hasParted, isClean });
       },
     };
   }

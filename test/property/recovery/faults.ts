@@ -91,6 +91,15 @@ export class Faults {
         return this.#pause(victims, step.forMs);
       case 'cut':
         return this.#disturb(step.forMs, cut);
+      case 'reject': {
+        // A firewall stands between the victims and half of the others. The rest reach everybody.
+        const walled = others.slice(0, Math.ceil(others.length / 2));
+        const conditions = { isBlocked: true, isRejected: true };
+        return this.#disturb(step.forMs, [
+          { from: victims, to: walled, conditions },
+          { from: walled, to: victims, conditions },
+        ]);
+      }
       case 'one-way':
         return this.#disturb(step.forMs, [cut[step.first % 2]!]);
       case 'flap':

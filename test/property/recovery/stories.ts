@@ -7,7 +7,16 @@ import fc from 'fast-check';
 
 /** The faults that end a process. `power` and `suspend` take the whole machine off the network. */
 export const endings = ['kill', 'power', 'stop'] as const;
-const disturbances = ['pause', 'suspend', 'cut', 'one-way', 'flap', 'loss', 'thread'] as const;
+const disturbances = [
+  'pause',
+  'suspend',
+  'cut',
+  'one-way',
+  'flap',
+  'loss',
+  'thread',
+  'reject',
+] as const;
 const kinds = [...endings, ...disturbances, 'emit', 'call'] as const;
 
 /** How a server returns after its process has ended. A `replaced` server has a new name and a new address. */

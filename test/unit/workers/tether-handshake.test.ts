@@ -31,6 +31,16 @@ describe('a tether that closes during its handshake', () => {
     expect(await closing(b)).toMatchObject({ tether: 7, hasParted: true });
   });
 
+  it('does not count a reset as a clean close', async () => {
+    const b = await node();
+    b.engine.react = acceptTethers;
+    const connection = network().transport().dial(b.address, quiet);
+    connection.write(sealStream(ping(1), { security: plain, compression: false, isDialer: true }));
+    await waitFor(() => b.engine.inputs('stream-request').length === 1);
+    connection.destroy();
+    expect(await closing(b)).toMatchObject({ hasParted: false, isClean: false });
+  });
+
   const cases = [plain, { ...secret(1), label: 'blue' }].flatMap((security) =>
     [false, true].flatMap((compression) =>
       [false, true].map((hasParted) => ({ security, compression, hasParted })),
@@ -44,7 +54,7 @@ describe('a tether that closes during its handshake', () => {
     const request = sealStream(ping(1), { ...how, isDialer: true });
     connection.write(Uint8Array.of(...request, ...(how.hasParted ? [0] : [])));
     connection.end();
-    expect(await closing(b)).toMatchObject({ tether: 7, hasParted: how.hasParted });
+    expect(await closing(b)).toMatchObject({ tether: 7, hasParted: how.hasParted, isClean: true });
   });
 
   it.each(cases)('counts a close notice in the same chunk as the ack (%#)', async (how) => {

@@ -1,0 +1,176 @@
+/**
+ * Finds the processes that have ended together (docs/internals/adr/0011). Neighbours in name order have their tethers
+ * only to each other, so no live node sees those in the middle of a group die. The node before the group therefore
+ * checks the members that follow it, up to the first one that answers.
+ *
+ * A firewall refuses connections too, and a second witness would usually stand behind the same one. So the other
+ * members are asked to ping the group, and a member fails only if none of them reaches it.
+ */
+
+import { sameAddress } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import { secondAttemptMs } from '../../model/refusal-report.ts';
+import { sendMessages } from '../gossip/gossip.ts';
+import { indexAfter } from '../gossip/ring.ts';
+import { isLive } from '../membership/census.ts';
+import type { DetectionScope } from '../scopes.ts';
+import { refusalsWanted } from './death-checks.ts';
+import type { DeathChecks } from './death-checks.ts';
+import { indirectPingFor, pingFor, pingOverTcp } from './prober.ts';
+import { groupMax, isLivePeer, sendToPeers } from './recent-deaths.ts';
+import type { RecentDeaths } from './recent-deaths.ts';
+import type { Tethers } from './tethers.ts';
+
+interface Target {
+  readonly member: Member;
+  readonly sequence: number;
+  refusals: number;
+}
+
+interface Check {
+  readonly startedAt: number;
+  /** The members that follow this node, up to the first that has answered. */
+  readonly targets: Target[];
+  /** The number of rounds with connections and relays so far. */
+  rounds: number;
+}
+
+export class GroupCheck {
+  readonly #tethers: Tethers;
+  readonly #deathChecks: DeathChecks;
+  readonly #deaths: RecentDeaths;
+  #check: Check | undefined;
+  /** Whether another check must follow the running one. */
+  #isOutdated = false;
+
+  constructor(tethers: Tethers, deathChecks: DeathChecks, deaths: RecentDeaths) {
+    this.#tethers = tethers;
+    this.#deathChecks = deathChecks;
+    this.#deaths = deaths;
+  }
+
+  /** Called when a tether has closed in the way in which a kernel closes those of a dead process. */
+  tetherEnded(ctx: DetectionScope): void {
+    this.#deaths.witnessed(ctx);
+    // A single death needs no more than its own check.
+    if (this.#unwatched(ctx).some(({ name }) => !this.#deathChecks.has(name))) this.#start(ctx);
+  }
+
+  /** The member that answered the last check may have ended since, or may have turned out to be a Serf agent. */
+  tetherRefused(ctx: DetectionScope): void {
+    if (this.#deaths.isWitness(ctx)) this.#start(ctx);
+  }
+
+  /** Discards the results so far, because this process was suspended and may have missed acks. */
+  paused(ctx: DetectionScope): void {
+    if (this.#check === undefined) return;
+    cutAt(ctx, this.#check, 0);
+    this.#isOutdated = true;
+  }
+
+  /** Called by the timer. Begins the next round, or ends the check. */
+  due(ctx: DetectionScope): void {
+    const check = this.#check;
+    if (check === undefined) return;
+    const silent = check.targets.filter(({ member }) => isUnchanged(ctx, member));
+    if (silent.length > 0 && check.rounds < refusalsWanted) return round(ctx, check, silent);
+    const dead = silent.filter(({ refusals }) => refusals >= refusalsWanted);
+    if (dead.length > 0) this.#declare(ctx, check, dead);
+    // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
+    const hasDeaths = check.targets.some(({ member }) => !isLivePeer(ctx, member.name));
+    cutAt(ctx, check, 0);
+    this.#check = undefined;
+    if (this.#isOutdated || hasDeaths) this.#start(ctx);
+  }
+
+  #start(ctx: DetectionScope): void {
+    this.#isOutdated = this.#check !== undefined;
+    if (this.#isOutdated || ctx.localState !== 'alive') return;
+    const members = this.#unwatched(ctx);
+    if (members.length === 0) return;
+    const check: Check = { startedAt: ctx.now, targets: [], rounds: 0 };
+    this.#check = check;
+    // Datagrams alone find the end of the group, so that live members get no connections.
+    for (const member of members) ping(ctx, addTarget(ctx, check, member));
+    ctx.arm(Math.max(secondAttemptMs, ackMsOf(ctx, members)), { kind: 'group-check' });
+  }
+
+  /** The live members between this node and the next one to which it has a tether. */
+  #unwatched(ctx: DetectionScope): readonly Member[] {
+    // The shared ring is missing or out of date while a large cluster changes.
+    const names = ctx.roster.names.filter((name) => isLivePeer(ctx, name)).sort();
+    const first = indexAfter(names, ctx.options.name);
+    const tethered = this.#tethers.names;
+    const members: Member[] = [];
+    for (const name of [...names.slice(first), ...names.slice(0, first)]) {
+      if (tethered.has(name) || members.length === groupMax) break;
+      // Where UDP is blocked, nothing tells a restarting proxy from a dead process.
+      if (ctx.reconnectHints.tcpOnly.has(name)) continue;
+      const member = ctx.members.get(name) as Member;
+      // The answer of a Serf agent must not end the check, because that agent does not check those that follow it.
+      if (!this.#tethers.isUnsupportedBy(member)) members.push(member);
+    }
+    return members;
+  }
+
+  #declare(ctx: DetectionScope, { startedAt }: Check, dead: readonly Target[]): void {
+    const from = ctx.options.name;
+    const checkedForMs = ctx.now - startedAt;
+    const cause = { kind: 'process-gone', witnesses: [from], checkedForMs } as const;
+    this.#deaths.witnessed(ctx);
+    for (const { member } of dead) {
+      const { name: node, incarnation } = member;
+      this.#deaths.declare(ctx, { kind: 'dead', incarnation, node, from }, cause);
+    }
+  }
+}
+
+function addTarget(ctx: DetectionScope, check: Check, member: Member): Target {
+  const index = check.targets.length;
+  const sequence = ctx.pings.open('group-check', {
+    acked: () => cutAt(ctx, check, index),
+    failed: ({ reason }) => {
+      if (reason === 'refused') target.refusals += 1;
+    },
+  });
+  const target: Target = { member, sequence, refusals: 0 };
+  check.targets.push(target);
+  return target;
+}
+
+function cutAt(ctx: DetectionScope, { targets }: Check, index: number): void {
+  for (const { sequence } of targets.splice(index)) ctx.pings.close(sequence);
+}
+
+/** Pings the silent members by UDP, by TCP and through the other members. */
+function round(ctx: DetectionScope, check: Check, silent: readonly Target[]): void {
+  const { probeTimeoutMs } = ctx.options;
+  const group = new Set(silent.map(({ member }) => member.name));
+  const requests = silent.map(({ member, sequence }) =>
+    ctx.codec.encode(indirectPingFor(ctx, member, { sequence, nack: false })),
+  );
+  const relays = sendToPeers(ctx, requests, group);
+  for (const target of silent) {
+    ping(ctx, target);
+    pingOverTcp(ctx, target.member, pingFor(ctx, target.member, target.sequence), probeTimeoutMs);
+  }
+  check.rounds += 1;
+  // The relays get a probe timeout in all. The last round is short, so that its refusals are fresh at the verdict.
+  const restMs = check.rounds < refusalsWanted ? probeTimeoutMs - secondAttemptMs : 0;
+  const ackMs = ackMsOf(ctx, [...relays, ...silent.map(({ member }) => member)]);
+  ctx.arm(Math.max(secondAttemptMs, restMs, ackMs), { kind: 'group-check' });
+}
+
+function ping(ctx: DetectionScope, { member, sequence }: Target): void {
+  sendMessages(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))]);
+}
+
+function ackMsOf(ctx: DetectionScope, members: readonly Member[]): number {
+  return Math.max(...members.map(({ name }) => ctx.roundTrips.ackMs(name)));
+}
+
+/** Whether a member has neither gone, moved nor sent an alive message since the check began. */
+function isUnchanged(ctx: DetectionScope, before: Member): boolean {
+  const now = ctx.members.get(before.name);
+  return now?.incarnation === before.incarnation && isLive(now) && sameAddress(now, before);
+}

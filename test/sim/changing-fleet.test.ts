@@ -1,0 +1,114 @@
+/** The registry stays current with its default limits while many services change, or many processes end. */
+
+import { expect, it } from 'vitest';
+
+import { seededRandom, shuffle } from '../../src/model/random.ts';
+import { createRegistry } from '../../src/registry/index.ts';
+import { createSimulation, startCluster } from '../../src/testing/index.ts';
+
+const meta = { image: 'i'.repeat(200) };
+
+it('a deregistration reaches all servers within 250 ms while 20 other services change a second', async () => {
+  const cluster = await startCluster({ nodes: 20, seed: 3 }, async (node) => {
+    const registry = await createRegistry(node);
+    const job = await registry.register({ service: 'job', port: 80, meta });
+    const web = await registry.register({ service: 'web', port: 80, meta });
+    const change = () => void job.update({ meta: { ...meta, at: `${Date.now()}` } });
+    setTimeout(() => setInterval(change, 1_000), Math.random() * 1_000);
+    return { registry, web };
+  });
+  await cluster.run(8_000);
+  const counts = () => [...cluster.apps.values()].map((app) => app.registry.resolve('web').length);
+  for (const [gone, name] of ['n2', 'n3', 'n4'].entries()) {
+    expect(new Set(counts())).toEqual(new Set([20 - gone]));
+    await cluster.call(name, ({ web }) => void web.deregister());
+    await cluster.run(250);
+  }
+  expect(new Set(counts())).toEqual(new Set([17]));
+});
+
+it('the survivors resolve only each other 3 s after twelve of sixteen neighbours have ended', async () => {
+  const nodes = Array.from({ length: 16 }, (_, at) => `${at < 12 ? 'blue' : 'green'}-${10 + at}`);
+  const cluster = await startCluster({ nodes, seed: 1 }, async (node) => {
+    const registry = await createRegistry(node);
+    await registry.register({ service: 'web', port: 80 });
+    return registry;
+  });
+  await cluster.run(10_000);
+  for (const name of nodes.slice(0, 12)) cluster.crash(name);
+  await cluster.run(3_000);
+  for (const registry of cluster.apps.values()) {
+    expect(
+      registry
+        .resolve('web')
+        .map(({ node }) => node)
+        .toSorted(),
+    ).toEqual(nodes.slice(12));
+  }
+});
+
+it('no registry freezes if the witnesses of deaths die too', { tags: 'long' }, async () => {
+  const frozen: number[] = [];
+  for (let seed = 1; seed <= 30; seed += 1) {
+    const cluster = await startCluster({ nodes: 12, seed }, async (node) => {
+      const { freeze$ } = await createRegistry(node);
+      freeze$.subscribe(({ isFrozen }) => isFrozen && frozen.push(seed));
+    });
+    await cluster.run(4_000);
+    for (const name of shuffle([...cluster.names], seededRandom(seed)).slice(3)) {
+      cluster.crash(name);
+      await cluster.run(10);
+    }
+    await cluster.run(3_000);
+  }
+  expect(frozen).toEqual([]);
+});
+
+it('a group that is too large for one check is known within 1.5 s', { tags: 'long' }, () => {
+  const sim = createSimulation({ seed: 1, checks: 'none', trace: 'off' });
+  sim.startSettled(150);
+  sim.run(3_000);
+  for (const id of [...sim.nodes.keys()].toSorted().slice(10)) sim.crash(id);
+  expect(sim.runUntilConverged({ withinMs: 60_000, everyMs: 100 })).toBeLessThanOrEqual(1_500);
+});
+
+it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms on', (atMs) => {
+  const sim = createSimulation({ seed: 1 });
+  sim.startSettled(9);
+  const [left, right] = [
+    ['n1', 'n2', 'n3'],
+    ['n4', 'n5', 'n6'],
+  ];
+  sim.run(atMs);
+  sim.faults.link(left, right, { isBlocked: true, isRejected: true });
+  sim.faults.link(right, left, { isBlocked: true, isRejected: true });
+  sim.run(60_000);
+  const events = sim.liveNodes.flatMap((node) => node.events);
+  expect(events.filter(({ kind }) => kind === 'member-failed')).toEqual([]);
+});
+
+it(
+  '99 of 100 changes reach 100 members within 250 ms, at 100 changes a second',
+  { tags: 'long' },
+  () => {
+    const sim = createSimulation({ seed: 1, registry: true, checks: 'none', trace: 'off' });
+    sim.startSettled(100);
+    const change = (id: string) => sim.register(id, { web: `${sim.now}`.padEnd(300, '.') });
+    for (const { id } of sim.liveNodes) change(id);
+    sim.runUntilCataloguesConverged({ withinMs: 30_000 });
+    let onTime = 0;
+    for (let count = 0; count < 600; count += 1) {
+      const { id, catalogue } = sim.liveNodes[(count * 37) % 100]!;
+      const { version } = catalogue!.self;
+      change(id);
+      sim.at(250, () => {
+        onTime += Number(
+          sim.liveNodes.every((node) => node.catalogue!.head(id)!.version > version),
+        );
+      });
+      sim.run(10);
+    }
+    sim.run(250);
+    expect(onTime).toBeGreaterThanOrEqual(594);
+  },
+);
