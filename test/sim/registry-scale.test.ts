@@ -150,7 +150,7 @@ function bandwidth(
 }
 
 describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
-  it('are known to all in seconds, and to who joins later in one', () => {
+  it('reach all nodes within 15 s, and a later newcomer within 1 s', () => {
     const sim = cluster();
     const bulkMs = sim.runUntilCataloguesConverged({ withinMs: 30_000 });
     sim.start({ id: 'late', via: ['n7'] });
@@ -169,7 +169,7 @@ describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
     sim.checkAll();
   });
 
-  it('change within what the formula predicts', () => {
+  it('spread a change within the time that the formula predicts', () => {
     const sim = cluster();
     sim.runUntilCataloguesConverged({ withinMs: 30_000 });
     const quiet = measure(sim, 'a quiet network', 60, 15_000);
@@ -182,7 +182,7 @@ describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
     sim.checkAll();
   });
 
-  it('change within the budget of bytes, however often', () => {
+  it('stay within the budget of bytes, however often they change', () => {
     const { byName, createEngine } = receivedBytes();
     const sim = cluster({ createEngine, registry: { bytesPerSecondMax } });
     sim.runUntilCataloguesConverged({ withinMs: 30_000 });
@@ -219,7 +219,7 @@ describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
     sim.checkAll();
   });
 
-  it('change in seconds though no push ever arrives', () => {
+  it('spread a change in seconds although no push arrives', () => {
     const sim = cluster({ registry: { bytesPerSecondMax: 1, burstBytesMax: 1 } });
     sim.runUntilCataloguesConverged({ withinMs: 30_000 });
     const figures = measure(sim, 'without pushes', 15, 2 * digestMs);
@@ -228,7 +228,7 @@ describe(`${nodes * servicesEach} services of ${nodes} nodes`, () => {
   });
 });
 
-it('keeps a change inside the target while a fifth of the members come and go (memberlist #299)', () => {
+it('a change spreads within the target time while a fifth of the members come and go (memberlist #299)', () => {
   const sim = cluster({ seed: 299 });
   sim.runUntilCataloguesConverged({ withinMs: 30_000 });
   // Joins, tags and leaves, 20 a second: the gossip of members is never idle.
