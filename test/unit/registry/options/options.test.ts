@@ -250,12 +250,12 @@ describe('the options of the registry', () => {
     });
   });
 
-  it('have their defaults if they are undefined, as a variable that is not set is', () => {
+  it('have their defaults if they are undefined', () => {
     const unset = { zone: undefined, freezeShare: undefined, freezeMsMax: undefined } as never;
     expect(resolveRegistryOptions(unset)).toEqual(resolveRegistryOptions({}));
   });
 
-  it('take a limit that was changed for that of older releases too, which needed it on every node', () => {
+  it('apply a changed limit on services to older releases too, but not a larger record size', () => {
     const { narrow } = resolveRegistryOptions({
       limits: { servicesPerNodeMax: 200, recordBytesMax: 4_096 },
     });
@@ -283,7 +283,7 @@ describe('the options of the registry', () => {
 });
 
 describe('a definition', () => {
-  it('is a name, a minimum and a way to read metadata', () => {
+  it('holds a name, a minimum and a parser for metadata', () => {
     const definition = defineService('log', { minHealthy: 2 });
     expect(definition).toMatchObject({ kind: 'service', name: 'log', minHealthy: 2 });
     expect(definition.parseMeta({ a: '1' })).toEqual({ a: '1' });
