@@ -39,7 +39,7 @@ const commonSettings = [
 
 const bareBoolean = /(?<=^|&)(?:tls|skipVerify)(?=&|$)/g;
 
-/** Other tools' words for `tls=false`. */
+/** Other tools' words for no TLS. Unlike `tls=false`, they release no secret for which the environment asks for TLS. */
 const noTls = /^(?:disabled?|none)$/i;
 
 const booleanSettings = ['tls', 'verify', 'skipVerify', 'plain'];
@@ -116,7 +116,7 @@ export class ServerUrl {
       chosen === undefined &&
       this.#asksForTls(isNamed, (name, value) => this.#flag(name) === value);
     const mayAskForTls =
-      chosen === undefined &&
+      booleanOf(this.#query.get('tls') ?? '') === undefined &&
       this.#asksForTls(isNamed, (name, value) => this.#mayMean(name, value));
     if (this.get('servers') !== undefined && !isNamed) {
       const shared = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
@@ -125,7 +125,8 @@ export class ServerUrl {
     const followsVariables = isNamed || (isBare && rules.isTlsByFiles !== true);
     const isImplied = this.has('ca') || this.has('cert') || (followsVariables && asksForTls);
     this.isTls = chosen ?? isImplied;
-    if (!this.isTls && mayAskForTls) this.#withholdSecrets(followsVariables);
+    if (!this.isTls && mayAskForTls)
+      this.#withholdSecrets(followsVariables && chosen === undefined);
     this.#warnOfDifferences(environment);
   }
 

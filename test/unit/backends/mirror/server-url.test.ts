@@ -62,6 +62,7 @@ it.each<[string, Variables, 'withheld' | 'encrypted' | 'plain']>([
   ['zookeeper://a', {}, 'plain'],
   ['consul://a?tls=disable', {}, 'plain'],
   ['etcd://a?tls=none', {}, 'plain'],
+  ['consul://a?tls=none', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
   ['consul', { CONSUL_HTTP_SSL: '"false"' }, 'plain'],
   ['consul', { CONSUL_HTTP_SSL: '"true"' }, 'withheld'],
   ['consul', { CONSUL_HTTP_SSL: '"true"', CONSUL_HTTP_ADDR: 'https://a' }, 'encrypted'],
