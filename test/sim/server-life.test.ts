@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { Agent, createServer, get } from 'node:http';
 import type { Server } from 'node:http';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -94,10 +95,28 @@ describe('a served server', () => {
     play(async (registry) => {
       const server = createServer();
       for (const port of [80, 81, 82]) {
-        await registry.serve('web', server.listen(port), { drainGraceMs: 0 });
+        await registry.serve('web', server.listen(port), { drainGraceMs: 0, check: false });
         expect(registry.resolve('web', { healthy: false })).toMatchObject([{ port }]);
+        if (port === 80) {
+          // The graceful close looks at this connection from time to time, so it ends after the event.
+          const client = connect(port, 'one');
+          await once(server, 'connection');
+          setTimeout(() => client.end(), 23);
+        }
         await once(server.close(), 'close');
       }
+    }));
+
+  it('takes the id from a server that was closed while it waited for that id', () =>
+    play(async (registry) => {
+      const calls = [80, 81, 82].map((port) => {
+        const server = createServer().listen(port);
+        const serving = registry.serve('web', server);
+        if (port < 82) server.close();
+        return serving;
+      });
+      await Promise.all(calls);
+      expect(await registry.waitFor('web')).toMatchObject([{ port: 82 }]);
     }));
 
   it('finishes its hand-over before its successor takes the id', () =>
@@ -107,6 +126,15 @@ describe('a served server', () => {
       old.close();
       await registry.serve('web', createServer().listen(81));
       expect(signal.aborted).toBe(true);
+    }));
+
+  it('does not keep the registry from closing while a successor waits for its hand-over', () =>
+    play(async (registry) => {
+      const old = createServer().listen(80);
+      const { signal } = await registry.serve('web', old, { handOver: () => sleep(20_000) });
+      old.close();
+      await Promise.all([registry.register('web'), registry.close()]);
+      expect([signal.aborted, registry.registrations.size]).toEqual([false, 0]);
     }));
 
   it('keeps connections alive again if a new service replaces its stopping one', () =>

@@ -31,6 +31,15 @@ describe('during a deregistration', () => {
     expect([...registry.registrations.values()].map(({ instance }) => instance?.port)).toEqual([2]);
   });
 
+  it('a check with the same id inherits no status from the old one', async () => {
+    const node = new FakeNode();
+    const { own } = (await node.open()) as ServiceRegistry;
+    await own.put(named('a'), kept);
+    await Promise.all([own.remove('a'), own.put(named('b'), kept)]);
+    expect(node.requests.at(-1)).toHaveProperty('registration.record.id', 'b');
+    expect(node.requests.at(-1)).not.toHaveProperty('registration.starts');
+  });
+
   it('the requests of the Consul port succeed in their order', async () => {
     const { own } = (await new FakeNode().open()) as ServiceRegistry;
     const put = () => own.put(named('a'), kept);
@@ -38,6 +47,15 @@ describe('during a deregistration', () => {
     await Promise.all([own.remove('a'), own.removeCheck('beat'), put(), put(), own.remove('a')]);
     expect(own.all).toEqual([]);
   });
+});
+
+it('a critical report that has to wait does not renew the passing status', async () => {
+  const node = new FakeNode();
+  const one = await (await node.open()).register(named('a'));
+  await Promise.all([one.update({ checks: [ttl] }), one.report('ttl', 'critical')]);
+  expect(node.requests.filter(({ kind }) => kind === 'report')).toMatchObject([
+    { status: 'critical' },
+  ]);
 });
 
 class Input {
