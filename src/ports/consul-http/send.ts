@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { gzip, gzipSync } from 'node:zlib';
 
 import type { Observable } from 'rxjs';
 
@@ -19,6 +19,9 @@ const compressionsMax = 64;
 let compressions = 0;
 
 const gzipBytesMin = 200;
+
+/** A body up to this size takes less time to compress than to pass to the thread pool and back. */
+const gzipAtOnceBytesMax = 4_096;
 
 /** Sends a response. To save work, the caller may pass a cached result of {@link headersOf} as `headers`. */
 export function send(
@@ -40,6 +43,7 @@ export function send(
 }
 
 function compressed(body: Buffer): Promise<Buffer> | undefined {
+  if (body.length <= gzipAtOnceBytesMax) return Promise.resolve(gzipSync(body));
   if (compressions >= compressionsMax) return undefined;
   compressions += 1;
   return promisify(gzip)(body).finally(() => (compressions -= 1));
