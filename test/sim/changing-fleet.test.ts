@@ -27,6 +27,17 @@ it('a deregistration reaches all servers within 250 ms while 20 other services c
   expect(new Set(counts())).toEqual(new Set([17]));
 });
 
+it('a single change waits only at its owner, and not at each hop', () => {
+  const sim = createSimulation({ seed: 1, registry: true });
+  sim.startSettled(30);
+  sim.register('n1', { web: 'first' });
+  for (const web of ['second', 'third', 'fourth']) {
+    sim.run(3_000);
+    sim.register('n1', { web });
+    expect(sim.runUntilCataloguesConverged({ withinMs: 1_000, everyMs: 1 })).toBeLessThan(20);
+  }
+});
+
 it('the survivors resolve only each other 3 s after twelve of sixteen neighbours have ended', async () => {
   const nodes = Array.from({ length: 16 }, (_, at) => `${at < 12 ? 'blue' : 'green'}-${10 + at}`);
   const cluster = await startCluster({ nodes, seed: 1 }, async (node) => {

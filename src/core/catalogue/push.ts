@@ -12,7 +12,7 @@ import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum random delay before the first transmission of a change. The delay lets several changes share a packet. */
+/** Maximum delay before the first transmission of a change. The delay lets several changes share a packet. */
 const firstPushMsMax = 15;
 
 /**
@@ -25,6 +25,7 @@ export class CataloguePush {
   readonly #state: CatalogueState;
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
+  #firstPushAt = -Infinity;
   /**
    * Whether the changes of other members come first in the packet. The value alternates while this node's own changes
    * need more than half a packet.
@@ -46,7 +47,14 @@ export class CataloguePush {
     this.#rounds.arm(state.ctx);
     if (this.#isFirstPushArmed) return;
     this.#isFirstPushArmed = true;
-    state.arm(state.ctx.random() * firstPushMsMax, 'first-push');
+    const { ctx } = state;
+    // Delays add up over the hops, so a forwarded change waits only if this node has just sent another. But a member's
+    // first services must not overtake the news of its join.
+    const delayMs =
+      from > 0 && !ctx.isSelf(owner)
+        ? Math.max(0, this.#firstPushAt + firstPushMsMax - ctx.now)
+        : ctx.random() * firstPushMsMax;
+    state.arm(delayMs, 'first-push');
   }
 
   /** Sends one round of the queued catalogue changes. Called at each gossip interval while the queue is not empty. */
@@ -64,6 +72,7 @@ export class CataloguePush {
   /** Sends the catalogue changes that have not been sent yet. Called shortly after a change. */
   firstPush(): void {
     this.#isFirstPushArmed = false;
+    this.#firstPushAt = this.#state.ctx.now;
     const unsent = new Set(this.#state.pendingPushes.inOrder(({ transmits }) => transmits === 0));
     this.#round((push) => unsent.has(push));
   }
