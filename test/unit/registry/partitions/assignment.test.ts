@@ -11,7 +11,9 @@ import { instanceAt } from '../../../support/fake-registry.ts';
 it('gives an instance that fails during an outage its whole grace period', () => {
   const assignment = new Assignment({ count: 1, copies: 1, graceMs: 10_000 });
   const meta = { [partitionsMetaKey]: '1.1.gA.g' };
-  const all = [1, 2, 3].map((port) => peerOf(instanceAt({ port, meta, status: 'critical' })) as Peer);
+  const all = [1, 2, 3].map(
+    (port) => peerOf(instanceAt({ port, meta, status: 'critical' })) as Peer,
+  );
   const peers = new Map(all.map((peer) => [peer.key, peer]));
   const arrivals = all.map((now) => ({ key: now.key, before: undefined, now }));
   expect(assignment.update(peers, arrivals, 0, false)).toBe(Infinity);
