@@ -89,7 +89,7 @@ function numbered<T extends Candidate>(candidates: readonly T[]) {
       nodes.set(candidate.node, numbers);
       zones.set(candidate.zone, numbers.zone);
     }
-    sharers.push({ ...numbers, weight: candidate.weight, candidate });
+    sharers.push({ node: numbers.node, zone: numbers.zone, weight: candidate.weight, candidate });
   }
   return { sharers, nodes: nodes.size, zones: zones.size };
 }
