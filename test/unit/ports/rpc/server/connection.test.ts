@@ -107,6 +107,9 @@ it('large parts, and parts that wait for a slow client, are not copied', () => {
 });
 
 it('a client is not read while its earlier requests wait, and then gets all responses in order', async () => {
+  // On a busy machine, the connection's time slice would end, and it would stop reading one request sooner.
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   const backend = new ScriptedBackend();
   let answer: (() => void) | undefined;
   const answered = new Promise<void>((resolve) => (answer = resolve));
