@@ -3,11 +3,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
+import type { Readable, Writable } from 'node:stream';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { isWindows, killGroup, ownGroup } from '../../system/process-group.ts';
 import type { HandlerLimits } from './handler-limits.ts';
 import { OutputTail } from './output-tail.ts';
+import { offerPipes, wrapperScript } from './script-pipes.ts';
 
 export interface ScriptRun {
   readonly script: string;
@@ -29,23 +31,6 @@ export interface ScriptResult {
   readonly isAbandoned: boolean;
 }
 
-/**
- * The command for a wrapper shell, which runs the script with `/bin/sh -c` as Serf does. The wrapper redirects
- * standard error to standard output, so that the lines of both streams stay in order.
- *
- * Node.js gives a child sockets, which Linux cannot open as `/dev/stdin` or `/dev/stderr`. So `cat` puts a pipe on each
- * side of the script, which needs no disk. Descriptor 3 is the real output, and 4 carries the exit code. The wrapper
- * outlasts SIGTERM, or else a script that ignores it could seem to have ended, and would get no SIGKILL.
- */
-const outerScript = `
-command -v cat >/dev/null || exec /bin/sh -c "$0" 2>&1
-exec 3>&1 2>/dev/null
-trap : TERM
-code=$({
-  { trap : TERM; cat | /bin/sh -c "$0" 2>&1 3>&- 4>&-; echo $? >&4; } | { trap '' TERM; exec cat >&3; }
-} 4>&1)
-exit "\${code:-1}"`;
-
 export class RunningScript {
   /** Resolves when the script has ended and no process holds its output open. Never rejects. */
   readonly ended: Promise<ScriptResult>;
@@ -54,6 +39,7 @@ export class RunningScript {
   readonly #startedAt = performance.now();
   readonly #timers = new Set<NodeJS.Timeout>();
   #process: ChildProcessWithoutNullStreams | undefined;
+  #pipes: readonly Socket[] = [];
   #timedOut = false;
   #isAbandoned = false;
   #settle: ((result: ScriptResult) => void) | undefined;
@@ -91,23 +77,31 @@ export class RunningScript {
   }
 
   #start(): void {
-    const { script, environment, input, timeoutMs, limits, slow } = this.#run;
+    const { script, environment, timeoutMs, limits, slow } = this.#run;
     const options = { ...ownGroup, env: environment };
     // On Windows, `shell` runs the script with `cmd /C`, as Serf does.
     const child = isWindows
       ? spawn(script, { ...options, shell: true })
-      : spawn('/bin/sh', ['-c', outerScript, script], options);
+      : spawn('/bin/sh', ['-c', wrapperScript, script], {
+          ...options,
+          stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+        });
     child.once('error', (error) => this.#end(error.message));
     // A missing pid means that the spawn failed. The pipes might not exist, and the `error` event reports the failure.
     if (child.pid === undefined) return;
     this.#process = child;
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (piece: Buffer) => this.#output.push(piece));
+    this.#connect(child.stdin, [child.stdout, child.stderr]);
+    let outputClosed: Promise<unknown> = Promise.resolve();
+    if (!isWindows) {
+      offerPipes(child, (input, output) => {
+        this.#pipes = [input, output];
+        this.#connect(input, [output]);
+        outputClosed = new Promise((resolve) => output.once('close', resolve));
+      });
     }
-    // Ignore write errors, because a script might exit without reading its input.
-    child.stdin.on('error', () => undefined);
-    child.stdin.end(input);
-    child.once('close', (code, signal) => this.#end(failureText(code, signal)));
+    child.once('close', (code, signal) => {
+      void outputClosed.then(() => this.#end(failureText(code, signal)));
+    });
     this.#after(limits.handlerSlowMs, slow);
     if (timeoutMs > 0) {
       this.#after(timeoutMs, () => {
@@ -117,10 +111,17 @@ export class RunningScript {
     }
   }
 
+  #connect(input: Writable, outputs: readonly Readable[]): void {
+    for (const output of outputs) output.on('data', (piece: Buffer) => this.#output.push(piece));
+    // Ignore write errors, because a script might exit without reading its input.
+    input.on('error', () => undefined);
+    input.end(this.#run.input);
+  }
+
   #end(failure: string | undefined): void {
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
-    for (const stream of this.#process?.stdio ?? []) {
+    for (const stream of [...(this.#process?.stdio ?? []), ...this.#pipes]) {
       stream?.destroy();
       // At run time a pipe is a `Socket`, although its TypeScript type does not say so.
       if (stream instanceof Socket) stream.unref();

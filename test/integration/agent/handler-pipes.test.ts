@@ -1,8 +1,13 @@
 /** The wrapper shell that gives an event handler its pipes. */
 
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { it } from 'vitest';
 
+import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
+import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
 import { hasExited } from '../../support/processes.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { userEventOf } from '../../unit/agent/handlers/events.ts';
 import { expectLogged, stage } from './handler-stage.ts';
@@ -15,7 +20,7 @@ it('a script can open its standard streams by their paths', async () => {
   await expectLogged(on, "debug Event 'user' script output: 1\n2\n3\n");
 });
 
-it('a script gets its input on a machine without cat', async () => {
+it('a script gets its input although its PATH has no programs', async () => {
   await using on = await stage(['read line; echo "$line"'], {
     environment: { PATH: '/nowhere' },
   });
@@ -41,4 +46,23 @@ it('a timeout kills a script that ignores SIGTERM and has redirected its output'
   on.handlers.handle(userEventOf({ name: 'a' }));
   const pid = Number(await waitFor(() => on.out()));
   await waitFor(() => hasExited(pid), { describe: 'the script is gone' });
+});
+
+it("a script is the agent's child, and leads its process group", async () => {
+  await using on = await stage(['kill -0 -$$ && echo $PPID']);
+  on.handlers.handle(userEventOf({ name: 'e' }));
+  await expectLogged(on, `debug Event 'user' script output: ${process.pid}\n`);
+});
+
+it('a script gets its input even if the agent stops waiting right after the start', async () => {
+  using folder = temporaryFolder();
+  const path = join(folder.path, 'input');
+  const run = {
+    input: Buffer.from('x'),
+    timeoutMs: 0,
+    limits: handlerLimits,
+    slow: () => undefined,
+  };
+  new RunningScript({ ...run, script: 'cat >"$OUT"', environment: { OUT: path } }).abandon();
+  await waitFor(() => existsSync(path) && readFileSync(path, 'utf8') === 'x');
 });

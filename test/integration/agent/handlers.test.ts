@@ -101,7 +101,7 @@ describe('a script', () => {
     expect(on.log.lines.filter((line) => line.startsWith('error'))).toEqual([
       "error Error invoking script 'exit 3': exit status 3",
       "error Error invoking script 'no-such-script-of-ours': exit status 127",
-      "error Error invoking script 'kill -9 $$': exit status 137",
+      "error Error invoking script 'kill -9 $$': signal: SIGKILL",
     ]);
   });
 
