@@ -83,6 +83,20 @@ it('a group that is too large for one check is known within 1.5 s', { tags: 'lon
   expect(sim.runUntilConverged({ withinMs: 60_000, everyMs: 100 })).toBeLessThanOrEqual(1_500);
 });
 
+it('distant relays get the time to vouch for the members behind a firewall', () => {
+  const sim = createSimulation({
+    seed: 1,
+    network: { delay: { kind: 'uniform', minMs: 190, maxMs: 200 } },
+  });
+  sim.startSettled(7);
+  sim.run(10_000);
+  sim.faults.link(['n1'], ['n4', 'n5'], { isBlocked: true, isRejected: true });
+  for (const id of ['n2', 'n3']) sim.crash(id);
+  sim.run(3_000);
+  const failures = sim.node('n1').events.filter(({ kind }) => kind === 'member-failed');
+  expect(failures.map(({ name }) => name).toSorted()).toEqual(['n2', 'n3']);
+});
+
 it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms on', (atMs) => {
   const sim = createSimulation({ seed: 1 });
   sim.startSettled(9);

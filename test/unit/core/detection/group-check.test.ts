@@ -132,6 +132,22 @@ describe('a node whose tethers have ended', () => {
     expect(new Scene().set('d', 'serf').end('bcef').run(3_000).failed).toBe('bcef');
   });
 
+  it('checks again if a request for a tether is refused soon afterwards', () => {
+    const scene = new Scene().set('de', 'walled').end('bc').run(3_000).end('de');
+    scene.node.hear('f', alive('d', 2), alive('i'));
+    expect(scene.run(3_000).failed).toBe('bcde');
+  });
+
+  it('stops checking a member that has announced its restart', () => {
+    const scene = new Scene().end('bcde').run(300).set('e', 'vanished');
+    scene.node.hear('e', alive('e', 2));
+    const asked = () =>
+      scene.node.sentOf('indirect-ping').filter(({ node }) => node === 'e').length;
+    const before = asked();
+    scene.run(300);
+    expect(asked()).toBe(before);
+  });
+
   it('takes a refused tether for no sign of death ten seconds later', () => {
     const scene = new Scene()
       .set('de', 'walled')
