@@ -216,7 +216,7 @@ export class Engine {
         const name = this.#tethers.closed(ctx, input.tether);
         if (name === undefined || input.hasParted) return;
         this.#deathChecks.begin(ctx, name);
-        if (input.isClean === true) this.#groupCheck.tetherEnded(ctx);
+        if (input.isClean === true) this.#groupCheck.tetherEnded(ctx, name);
         return;
       }
       case 'verdict':

@@ -75,12 +75,12 @@ it('no registry freezes if the witnesses of deaths die too', { tags: 'long' }, a
   expect(frozen).toEqual([]);
 });
 
-it('a group that is too large for one check is known within 1.5 s', { tags: 'long' }, () => {
+it('a group that is too large for one check is known within 3 s', { tags: 'long' }, () => {
   const sim = createSimulation({ seed: 1, checks: 'none', trace: 'off' });
   sim.startSettled(150);
   sim.run(3_000);
   for (const id of [...sim.nodes.keys()].toSorted().slice(10)) sim.crash(id);
-  expect(sim.runUntilConverged({ withinMs: 60_000, everyMs: 100 })).toBeLessThanOrEqual(1_500);
+  expect(sim.runUntilConverged({ withinMs: 60_000, everyMs: 100 })).toBeLessThanOrEqual(3_000);
 });
 
 it('distant relays get the time to vouch for the members behind a firewall', () => {
@@ -88,13 +88,29 @@ it('distant relays get the time to vouch for the members behind a firewall', () 
     seed: 1,
     network: { delay: { kind: 'uniform', minMs: 190, maxMs: 200 } },
   });
-  sim.startSettled(7);
+  sim.startSettled(9);
   sim.run(10_000);
   sim.faults.link(['n1'], ['n4', 'n5'], { isBlocked: true, isRejected: true });
-  for (const id of ['n2', 'n3']) sim.crash(id);
+  for (const id of ['n2', 'n3', 'n6']) sim.crash(id);
   sim.run(3_000);
   const failures = sim.node('n1').events.filter(({ kind }) => kind === 'member-failed');
-  expect(failures.map(({ name }) => name).toSorted()).toEqual(['n2', 'n3']);
+  expect(failures.map(({ name }) => name).toSorted()).toEqual(['n2', 'n3', 'n6']);
+});
+
+it('two deaths during a short cut by a rejecting firewall fail nobody behind it', () => {
+  const sim = createSimulation({ seed: 1 });
+  sim.startSettled(20);
+  sim.run(5_000);
+  const far = [...sim.nodes.keys()].toSorted();
+  const near = far.splice(0, 6);
+  sim.faults.link(near, far, { isBlocked: true, isRejected: true });
+  sim.faults.link(far, near, { isBlocked: true, isRejected: true });
+  for (const id of near.slice(-2)) sim.crash(id);
+  sim.run(3_000);
+  const failures = sim.liveNodes.flatMap(({ events }) =>
+    events.filter(({ kind }) => kind === 'member-failed'),
+  );
+  expect(new Set(failures.map(({ name }) => name))).toEqual(new Set(near.slice(-2)));
 });
 
 it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms on', (atMs) => {

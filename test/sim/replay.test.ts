@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: ce9e2c5a0409f878",
-        "seed 20260801: 09da17c309c8e684",
-        "seed 4294967295: 66c97387fb76a70e",
+        "seed 1: 32bff6d7736e4e70",
+        "seed 20260801: 40b64eb23b10b176",
+        "seed 4294967295: 9d8a9bc7d765fe93",
       ]
     `);
   });

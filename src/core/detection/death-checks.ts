@@ -69,9 +69,9 @@ export class DeathChecks {
     this.#deaths = deaths;
   }
 
-  /** Whether a check of this member is running. */
-  has(name: string): boolean {
-    return this.#running.has(name);
+  /** Whether this node runs a check of its own on this member. One on request gives no verdict if the requester dies. */
+  hasOwn(name: string): boolean {
+    return this.#running.get(name)?.hadTether === true;
   }
 
   /** Starts to check whether a process is alive, usually because its tether has closed. */
@@ -188,7 +188,7 @@ export class DeathChecks {
     if (refusals >= refusalsWanted) check.reportsSent += 1;
     const report = { kind: 'refusal-report', from: ctx.options.name, node, refusals } as const;
     const message = wrapUserMessage(ctx.codec.encodeSerf(report));
-    for (const name of this.#others(check)) {
+    for (const name of this.#others(ctx, check)) {
       const member = ctx.members.get(name);
       if (member !== undefined) sendParts(ctx, addressOf(member), [message], false);
     }
@@ -198,8 +198,9 @@ export class DeathChecks {
    * Returns the recipients of a report: the nodes that requested the check. If this node started the check, the report
    * also goes to each node that has a tether to this node. Nodes that seem dead are left out.
    */
-  #others(check: Check): ReadonlySet<string> {
-    const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
+  #others(ctx: DetectionScope, check: Check): ReadonlySet<string> {
+    const requesters = [...check.requesters].filter((name) => isLive(ctx.members.get(name)));
+    const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...requesters]);
     for (const { name, refusals } of this.#running.values()) {
       if (refusals > 0) others.delete(name);
     }
@@ -216,7 +217,7 @@ export class DeathChecks {
       // The checked node has sent an alive message since the last attempt. The node might have restarted.
       return this.#again(ctx, check);
     }
-    if (witnesses.size === 0 && (!check.hadTether || this.#others(check).size > 0)) {
+    if (witnesses.size === 0 && (!check.hadTether || this.#others(ctx, check).size > 0)) {
       return ctx.arm(reportEveryMs, { kind: 'ping', sequence });
     }
     this.#end(ctx, check);

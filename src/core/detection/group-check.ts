@@ -4,7 +4,9 @@
  * checks the members that follow it, up to the first one that answers.
  *
  * A firewall refuses connections too, and a second witness would usually stand behind the same one. So the other
- * members are asked to ping the group, and a member fails only if none of them reaches it.
+ * members are asked to ping the group, and a member fails only if none of them reaches it. A firewall can also cut off
+ * all of them. But a group that ends closes the tethers at both of its ends, so a member fails only if a later one of
+ * the group was seen to end.
  */
 
 import { sameAddress } from '../../model/address.ts';
@@ -33,6 +35,8 @@ interface Check {
   readonly targets: Target[];
   /** The number of rounds with connections and relays so far. */
   rounds: number;
+  /** The first member that has answered. Until one has, this node itself ends the group. */
+  bound: string;
 }
 
 export class GroupCheck {
@@ -50,10 +54,10 @@ export class GroupCheck {
   }
 
   /** Called when a tether has closed in the way in which a kernel closes those of a dead process. */
-  tetherEnded(ctx: DetectionScope): void {
-    this.#deaths.witnessed(ctx);
+  tetherEnded(ctx: DetectionScope, peer: string): void {
+    this.#deaths.witnessed(ctx, peer);
     // A single death needs no more than its own check.
-    if (this.#unwatched(ctx).some(({ name }) => !this.#deathChecks.has(name))) this.#start(ctx);
+    if (this.#unwatched(ctx).some(({ name }) => !this.#deathChecks.hasOwn(name))) this.#start(ctx);
   }
 
   /** The member that answered the last check may have ended since, or may have turned out to be a Serf agent. */
@@ -74,8 +78,10 @@ export class GroupCheck {
     if (check === undefined) return;
     const silent = check.targets.filter(({ member }) => isUnchanged(ctx, member));
     if (silent.length > 0 && check.rounds < refusalsWanted) return round(ctx, check, silent);
-    const dead = silent.filter(({ refusals }) => refusals >= refusalsWanted);
-    if (dead.length > 0) this.#declare(ctx, check, dead);
+    const refusing = silent.filter(({ refusals }) => refusals >= refusalsWanted);
+    this.#declare(ctx, check, this.#enclosed(ctx, check, refusing));
+    // The news from the other end of the group may still be on its way.
+    if (refusing.length > 0 && this.#deaths.isWitness(ctx)) this.#isOutdated = true;
     // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
     const hasDeaths = check.targets.some(({ member }) => !isLivePeer(ctx, member.name));
     cutAt(ctx, check, 0);
@@ -88,7 +94,7 @@ export class GroupCheck {
     if (this.#isOutdated || ctx.localState !== 'alive') return;
     const members = this.#unwatched(ctx);
     if (members.length === 0) return;
-    const check: Check = { startedAt: ctx.now, targets: [], rounds: 0 };
+    const check: Check = { startedAt: ctx.now, targets: [], rounds: 0, bound: ctx.options.name };
     this.#check = check;
     // Datagrams alone find the end of the group, so that live members get no connections.
     for (const member of members) ping(ctx, addTarget(ctx, check, member));
@@ -113,22 +119,40 @@ export class GroupCheck {
     return members;
   }
 
+  /** The targets that lie between this node and a member of the group that was seen to end. */
+  #enclosed(ctx: DetectionScope, { bound }: Check, targets: readonly Target[]): readonly Target[] {
+    const self = ctx.options.name;
+    const bounds = [bound, ...this.#tethers.names];
+    const ends = this.#deaths
+      .seen(ctx)
+      .filter((name) => bounds.every((one) => isBetween(self, name, one)));
+    return targets.filter(({ member }) => ends.some((end) => isBetween(self, member.name, end)));
+  }
+
   #declare(ctx: DetectionScope, { startedAt }: Check, dead: readonly Target[]): void {
     const from = ctx.options.name;
     const checkedForMs = ctx.now - startedAt;
     const cause = { kind: 'process-gone', witnesses: [from], checkedForMs } as const;
-    this.#deaths.witnessed(ctx);
     for (const { member } of dead) {
       const { name: node, incarnation } = member;
+      this.#deaths.witnessed(ctx, node);
       this.#deaths.declare(ctx, { kind: 'dead', incarnation, node, from }, cause);
     }
   }
 }
 
+/** Whether `name` comes after `from` and before `to` on the ring. If those two are equal, every other name does. */
+function isBetween(from: string, name: string, to: string): boolean {
+  return from < to ? from < name && name < to : from < name || name < to;
+}
+
 function addTarget(ctx: DetectionScope, check: Check, member: Member): Target {
   const index = check.targets.length;
   const sequence = ctx.pings.open('group-check', {
-    acked: () => cutAt(ctx, check, index),
+    acked: () => {
+      check.bound = member.name;
+      cutAt(ctx, check, index);
+    },
     failed: ({ reason }) => {
       if (reason === 'refused') target.refusals += 1;
     },

@@ -18,23 +18,36 @@ import type { DetectionScope } from '../scopes.ts';
 /** Maximum number of members that a node checks, asks or tells at once. In a larger cluster, gossip does the rest. */
 export const groupMax = 100;
 
+/** Maximum number of recent deaths. The far end of a large group must stay known through several checks. */
+const deathsMax = 1_024;
+
 /** For how long a death counts as recent. */
 export const recentMs = 10_000;
-
-/** Gossip is enough for fewer recent deaths than this number, or than this share of the live members. */
-const many = { count: 3, share: 0.05 } as const;
 
 /** Minimum interval between two transmissions, so that the verdicts of a burst share their packets. */
 const sendEveryMs = 400;
 
+/** The check of a group needs the verdict from its far end, so that verdict must not be lost. */
+const ownTransmits = 3;
+
+interface Death {
+  readonly dead: Dead;
+  readonly at: number;
+  /** Whether a closed connection has led to the verdict. One that follows a suspicion may be the result of a cut. */
+  readonly isSeen: boolean;
+}
+
 export class RecentDeaths {
-  readonly #deaths = new BoundedMap<string, { readonly dead: Dead; readonly at: number }>(groupMax);
+  readonly #deaths = new BoundedMap<string, Death>(deathsMax);
+  /** The members that this node has seen end, and whose verdicts are still to come. */
+  readonly #witnessed = new BoundedMap<string, true>(groupMax);
   #witnessedAt = -Infinity;
   #sentAt = -Infinity;
-  #isArmed = false;
+  #transmitsLeft = 0;
 
   /** Records that this node has itself seen a process end. */
-  witnessed(ctx: DetectionScope): void {
+  witnessed(ctx: DetectionScope, name: string): void {
+    this.#witnessed.set(name, true);
     this.#witnessedAt = ctx.now;
   }
 
@@ -47,25 +60,40 @@ export class RecentDeaths {
     // A member whose witnesses die too becomes suspect first. The registry must not mistake that for a cut.
     const isSuspect = cause.kind === 'gossip' && ctx.members.get(dead.node)?.status === 'suspect';
     applyDead(ctx, dead, isSuspect && this.isWitness(ctx) ? { ...cause, wasRefused: true } : cause);
-    this.#deaths.set(dead.node, { dead, at: ctx.now });
-    if (this.#isArmed || !this.isWitness(ctx)) return;
-    if (this.#verdicts(ctx).length < Math.max(many.count, many.share * ctx.census.live)) return;
-    this.#isArmed = true;
-    ctx.arm(Math.max(0, this.#sentAt + sendEveryMs - ctx.now), { kind: 'recent-deaths' });
+    const isOwn = this.#witnessed.delete(dead.node);
+    this.#deaths.set(dead.node, { dead, at: ctx.now, isSeen: !isSuspect });
+    if (!this.isWitness(ctx)) return;
+    // In a large cluster, hundreds of witnesses would each pass on every verdict.
+    if (!isOwn && ctx.census.live > groupMax) return;
+    if (this.#recent(ctx).length < 2) return;
+    if (this.#transmitsLeft === 0) this.#arm(ctx);
+    this.#transmitsLeft = Math.max(this.#transmitsLeft, isOwn ? ownTransmits : 1);
   }
 
   /** Called by the timer. It sends other nodes' verdicts too, because their authors may have died since. */
   due(ctx: DetectionScope): void {
-    this.#isArmed = false;
     this.#sentAt = ctx.now;
-    const verdicts = this.#verdicts(ctx).map((dead) => ctx.codec.encode(dead));
+    this.#transmitsLeft -= 1;
+    if (this.#transmitsLeft > 0) this.#arm(ctx);
+    const verdicts = this.#recent(ctx)
+      .slice(-groupMax)
+      .map(({ dead }) => ctx.codec.encode(dead));
     sendToPeers(ctx, verdicts);
   }
 
-  #verdicts(ctx: DetectionScope): readonly Dead[] {
-    return [...this.#deaths.values()]
-      .filter(({ dead, at }) => ctx.now - at <= recentMs && !isLivePeer(ctx, dead.node))
-      .map(({ dead }) => dead);
+  /** The members that this node or another has recently seen end. */
+  seen(ctx: DetectionScope): readonly string[] {
+    return this.#recent(ctx).flatMap(({ dead, isSeen }) => (isSeen ? [dead.node] : []));
+  }
+
+  #arm(ctx: DetectionScope): void {
+    ctx.arm(Math.max(0, this.#sentAt + sendEveryMs - ctx.now), { kind: 'recent-deaths' });
+  }
+
+  #recent(ctx: DetectionScope): readonly Death[] {
+    return [...this.#deaths.values()].filter(
+      ({ dead, at }) => ctx.now - at <= recentMs && !isLivePeer(ctx, dead.node),
+    );
   }
 }
 

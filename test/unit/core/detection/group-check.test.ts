@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { recentMs } from '../../../../src/core/detection/recent-deaths.ts';
+import { groupMax, recentMs } from '../../../../src/core/detection/recent-deaths.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import { addressOf, alive, Harness } from '../harness.ts';
@@ -39,6 +39,13 @@ class Scene {
       const tether = this.#tethers.get(name);
       if (tether) this.node.input({ kind: 'tether-closed', tether, hasParted: false, isClean });
     }
+    return this.set(names, 'ended');
+  }
+
+  /** Another node has seen these members end. */
+  hearOf(names: string): this {
+    for (const node of names)
+      this.node.hear('h', { kind: 'dead', incarnation: 1, node, from: 'z' });
     return this.set(names, 'ended');
   }
 
@@ -86,113 +93,137 @@ class Scene {
 }
 
 describe('a node whose tethers have ended', () => {
+  const group = (scene = new Scene()) => scene.end('bcde').hearOf('f');
+  const askedAbout = (name: string, { node }: Scene) =>
+    node.sentOf('indirect-ping').filter((ping) => ping.node === name).length;
+
   it('declares the following members failed within a second, up to the first that answers', () => {
-    expect(new Scene().end('bcdeh').run(1_000).failed).toBe('bcde');
+    expect(group().end('h').run(1_000).failed).toBe('bcdef');
   });
 
   it('asks no relay after a single death', () => {
-    expect(new Scene().end('b').run(150).node.sentOf('indirect-ping')).toEqual([]);
+    expect(askedAbout('b', new Scene().end('b').run(150))).toBe(0);
   });
 
   it('checks no group if the tethers were reset, as a firewall does', () => {
-    expect(new Scene().end('bcdefgh', false).run(3_000).failed).toBe('bc');
+    expect(new Scene().end('bcdefg', false).hearOf('h').run(3_000).failed).toBe('bch');
+  });
+
+  it('keeps members that may only be cut off, until a later one of them is seen to end', () => {
+    const scene = new Scene().set('f', 'walled').end('bcde').hearOf('g').run(4_000);
+    expect(scene.failed).toBe('bcg');
+    expect(scene.hearOf('e').run(1_000).failed).toBe('bcdeg');
+  });
+
+  it('does not take the failure of a suspect for the end of a group', () => {
+    const scene = new Scene();
+    scene.node.hear('h', { kind: 'suspect', incarnation: 1, node: 'f', from: 'h' });
+    expect(group(scene).run(3_000).failed).toBe('bcf');
   });
 
   it('keeps the members that a relay reaches', () => {
-    expect(new Scene().set('ef', 'walled').end('bcd').run(3_000).failed).toBe('bcd');
+    expect(group().set('de', 'walled').run(3_000).failed).toBe('bcf');
   });
 
   it('keeps a member that is silent but does not refuse', () => {
-    expect(new Scene().set('d', 'vanished').end('bce').run(3_000).failed).toBe('bce');
+    expect(group().set('d', 'vanished').run(3_000).failed).toBe('bcef');
   });
 
-  it('keeps the members that answered their last probe only by TCP', () => {
-    const scene = new Scene({ probeIntervalMs: 1_000 }).set('de', 'tcp-only').run(14_000);
-    expect(scene.end('bcdef').run(1_000).failed).toBe('bcf');
-  });
-
-  it('keeps a member that announces its restart after its last refusal', () => {
-    const scene = new Scene().end('bcde').run(600).set('e', 'well');
-    scene.node.hear('e', alive('e', 2));
-    expect(scene.run(1_000).failed).toBe('bcd');
-  });
-
-  it('starts the check again after a pause of its own process', () => {
-    const scene = new Scene().end('bcde').run(600).set('e', 'well');
-    scene.node.input({ kind: 'paused', forMs: 1_000 });
-    expect(scene.run(1_000).failed).toBe('bcd');
-  });
-
-  it('finds members that end just after they have answered', () => {
-    const scene = new Scene().end('bc').run(50).end('defg');
-    expect(scene.run(1_500).failed).toBe('bcdefg');
-  });
-
-  it('finds the members behind a Serf agent', () => {
-    expect(new Scene().set('d', 'serf').end('bcef').run(3_000).failed).toBe('bcef');
-  });
-
-  it('checks again if a request for a tether is refused soon afterwards', () => {
-    const scene = new Scene().set('de', 'walled').end('bc').run(3_000).end('de');
-    scene.node.hear('f', alive('d', 2), alive('i'));
-    expect(scene.run(3_000).failed).toBe('bcde');
+  it('keeps a member that answered its last probe only by TCP', () => {
+    const scene = new Scene({ probeIntervalMs: 1_000 }).set('d', 'tcp-only').run(14_000);
+    expect(group(scene).run(1_000).failed).toBe('bcef');
   });
 
   it('stops checking a member that has announced its restart', () => {
-    const scene = new Scene().end('bcde').run(300).set('e', 'vanished');
+    const scene = group().run(300).set('e', 'vanished');
     scene.node.hear('e', alive('e', 2));
-    const asked = () =>
-      scene.node.sentOf('indirect-ping').filter(({ node }) => node === 'e').length;
-    const before = asked();
-    scene.run(300);
-    expect(asked()).toBe(before);
+    const asked = askedAbout('e', scene);
+    expect(askedAbout('e', scene.run(300))).toBe(asked);
   });
 
-  it('takes a refused tether for no sign of death ten seconds later', () => {
-    const scene = new Scene()
-      .set('de', 'walled')
-      .end('bc')
-      .run(recentMs + 1_000);
-    const asked = scene.node.sentOf('indirect-ping').length;
-    scene.node.hear('d', alive('d', 2), alive('i'));
-    expect(scene.run(3_000).node.sentOf('indirect-ping')).toHaveLength(asked);
+  it('discards the refusals from before a pause of its own process', () => {
+    const scene = group().run(600).set('e', 'vanished');
+    scene.node.input({ kind: 'paused', forMs: 1_000 });
+    expect(scene.run(1_000).failed).toBe('bcdf');
+  });
+
+  it('finds members that end just after they have answered', () => {
+    expect(group(new Scene().end('bc').run(50)).run(1_500).failed).toBe('bcdef');
+  });
+
+  it('checks once more if the members of a check have failed by other means', () => {
+    const scene = new Scene().end('bc').hearOf('bc').run(50).end('de').hearOf('f');
+    expect(askedAbout('d', scene.run(250))).toBeGreaterThan(0);
+  });
+
+  it('finds the members behind a Serf agent', () => {
+    expect(group().set('d', 'serf').run(3_000).failed).toBe('bcef');
+  });
+
+  it('checks a member itself if the node that asked for the check ends too', () => {
+    const scene = new Scene().hearOf('efgh').run(50).end('d');
+    scene.node.hearSerf('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
+    expect(scene.end('bc').run(700).failed).toBe('bcdefgh');
+  });
+
+  it('waits for no witness that has failed', () => {
+    const scene = new Scene().end('c');
+    scene.node.hearSerf('b', { kind: 'refusal-report', from: 'b', node: 'c', refusals: 1 });
+    scene.hearOf('b').run(200);
+    expect(scene.failed).toBe('bc');
+  });
+
+  it('checks again if a request for a tether is refused soon afterwards', () => {
+    const scene = group().set('de', 'walled').run(3_000).end('de');
+    scene.node.hear('h', alive('d', 2), alive('i'));
+    expect(scene.run(3_000).failed).toBe('bcdef');
+  });
+
+  it('stops checking ten seconds after the last death that it has seen', () => {
+    const scene = new Scene().end('bcde').run(recentMs + 2_000);
+    const asked = askedAbout('d', scene);
+    scene.node.hear('h', alive('d', 2), alive('i'));
+    expect(askedAbout('d', scene.run(3_000))).toBe(asked);
   });
 });
 
 describe('the verdicts on dead processes', () => {
   const withoutGossip = () => new Scene({ gossipNodes: 0 });
-  const sentTo = (name: string, { node }: Scene): string => {
-    const dead = node.sent.flatMap(({ to, message }) =>
-      to.ip === addressOf(name).ip && message.kind === 'dead' ? [message.node] : [],
-    );
+  const sentToLast = (scene: Scene): string => {
+    const dead = scene
+      .run(1_000)
+      .node.sent.flatMap(({ to, message }) =>
+        to.ip === addressOf('h').ip && message.kind === 'dead' ? [message.node] : [],
+      );
     return [...new Set(dead)].toSorted().join('');
-  };
-  const hearOf = (names: string, scene: Scene): Scene => {
-    for (const node of names)
-      scene.node.hear('g', { kind: 'dead', incarnation: 1, node, from: 'g' });
-    return scene.set(names, 'ended').run(1_000);
   };
 
   it("go directly to the other members, with other nodes' verdicts", () => {
-    expect(sentTo('h', hearOf('f', withoutGossip().end('bcd')))).toBe('bcdf');
+    expect(sentToLast(withoutGossip().end('bc').hearOf('f'))).toBe('bcf');
   });
 
-  it('are left to gossip if they are few', () => {
-    expect(sentTo('h', withoutGossip().end('bc').run(3_000))).toBe('');
+  it('are left to gossip if there is only one', () => {
+    const scene = withoutGossip().end('b').hearOf('b');
+    expect([sentToLast(scene), scene.failed]).toEqual(['', 'b']);
   });
 
   it('are left to gossip by a node that has seen no process end', () => {
-    expect(sentTo('h', hearOf('def', withoutGossip()))).toBe('');
+    expect(sentToLast(withoutGossip().hearOf('def'))).toBe('');
+  });
+
+  it('are not passed on for other nodes in a large cluster', () => {
+    const scene = withoutGossip();
+    for (let at = 0; at < 2 * groupMax; at += 1) scene.node.hear('h', alive(`h${at}`));
+    expect(sentToLast(scene.end('bc').run(2_000).hearOf('g'))).toBe('bc');
   });
 
   it('are no longer sent after ten seconds', () => {
-    const scene = hearOf('f', withoutGossip()).run(recentMs);
-    expect(sentTo('h', scene.end('bcd').run(1_000))).toBe('bcd');
+    expect(sentToLast(withoutGossip().hearOf('f').run(recentMs).end('bc'))).toBe('bc');
   });
 
   it('are no longer sent once the member has returned', () => {
-    const scene = hearOf('f', withoutGossip()).set('f', 'well');
+    const scene = withoutGossip().hearOf('f').run(1_000).set('f', 'well');
     scene.node.hear('f', alive('f', 2));
-    expect(sentTo('h', scene.end('bcd').run(1_000))).toBe('bcd');
+    expect(sentToLast(scene.end('bc'))).toBe('bc');
   });
 });
