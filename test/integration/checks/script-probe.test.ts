@@ -1,5 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
 import { hasExited } from '../../support/processes.ts';
@@ -58,7 +58,7 @@ describe('a script check', () => {
     const probe = { kind: 'script', command, cwd: at.path, env: { OWN: 'own' } } as const;
     const outcome = await runScriptProbe(probe, never);
     expect(outcome.output.split('\n')).toEqual([
-      expect.stringContaining('script-'),
+      expect.stringContaining(basename(at.path)),
       'own path',
       '',
     ]);
