@@ -7,7 +7,7 @@ import type { CheckStatus } from '../model/service.ts';
 import { amount, readInput, share } from './machine-input.ts';
 import type { MachineInput } from './machine-input.ts';
 
-/** The options of a check. Times are in milliseconds. An input may leave out any of them. */
+/** The options of a check. Times are in milliseconds. `MachineInput<CheckMachineInput>` makes each of them optional. */
 export interface CheckMachineInput {
   /** Time from the start of one run to the start of the next. A slow run delays the next run. */
   readonly intervalMs: number;

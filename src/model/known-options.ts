@@ -72,10 +72,18 @@ export function nearestText(text: string, known: readonly string[]): string | un
     other,
     distance: editDistance(text.toLowerCase(), other.toLowerCase()),
   }));
-  const [best] = distances.sort((a, b) => a.distance - b.distance);
+  // Swapped letters count as two edits, which would also turn a short text into an unrelated name.
+  const hasSameLetters = (other: string): number => Number(lettersOf(other) === lettersOf(text));
+  const [best] = distances.sort(
+    (a, b) => a.distance - b.distance || hasSameLetters(b.other) - hasSameLetters(a.other),
+  );
   return best !== undefined && best.distance <= Math.max(2, text.length / 3)
     ? best.other
     : undefined;
+}
+
+function lettersOf(text: string): string {
+  return text.toLowerCase().split('').sort().join('');
 }
 
 function editDistance(a: string, b: string): number {

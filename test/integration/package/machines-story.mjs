@@ -18,10 +18,12 @@ function durable(file, machine) {
   return actor.start();
 }
 
-const cluster = await startCluster({ nodes: 6, seed: 1 }, (node) => {
+const cluster = await startCluster({ nodes: 6, seed: 1 }, async (node) => {
   if (node.name !== 'n6') return undefined;
+  const scheduler = durable('jobs', schedulerOf(node));
+  await node.ready();
   const watcher = watcherOf(node, (name) => seen.alerts.push(name));
-  return { scheduler: durable('jobs', schedulerOf(node)), watcher: durable('watched', watcher) };
+  return { scheduler, watcher: durable('watched', watcher) };
 });
 
 async function look(step) {
@@ -34,7 +36,7 @@ async function look(step) {
 
 await cluster.call('n6', ({ scheduler, watcher }) => {
   for (const id of 'abcdef') scheduler.send({ type: 'job', id });
-  watcher.send({ type: 'watch', name: 'n4' });
+  for (const name of ['n3', 'n4']) watcher.send({ type: 'watch', name });
 });
 await look('start');
 await cluster.stop('n2');

@@ -60,6 +60,6 @@ it.each(['xstate-oldest', 'xstate'])(
       );
       before = seen[step];
     }
-    expect(seen.alerts).toEqual(['n4']);
+    expect(seen.alerts).toEqual(['n3', 'n4']);
   },
 );

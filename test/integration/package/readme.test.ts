@@ -113,15 +113,19 @@ describe.concurrent('the README', () => {
     expect(one.text()).not.toContain('no answer');
   });
 
-  it('runs a machine that reacts when a server joins and fails', async () => {
-    const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
-    await using one = paste('hello.mjs', `${hello}\n${machine}`, first);
-    await expectLine(one, `give work to server-${first}`);
-    await using two = paste('hello.mjs', hello, second, first);
-    await expectLine(one, `give work to server-${second}`);
-    await two.kill();
-    await expectLine(one, `move the work of server-${second}`);
-  });
+  it.each(['SIGKILL', 'SIGINT'] as const)(
+    'runs a machine that moves the work of a server after %s',
+    async (signal) => {
+      const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
+      await using one = paste('hello.mjs', `${hello}\n${machine}`, first);
+      await expectLine(one, `give work to server-${first}`);
+      await using two = paste('hello.mjs', hello, second, first);
+      await expectLine(one, `give work to server-${second}`);
+      await expectLine(two, `here are server-${second} and server-${first}`);
+      two.signal(signal);
+      await expectLine(one, `move the work of server-${second}`);
+    },
+  );
 
   it('has no other examples in JavaScript, and names pages and scripts that are there', () => {
     expect(others).toEqual([]);

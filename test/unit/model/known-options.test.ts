@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+
+import { nearestText } from '../../../src/model/known-options.ts';
+
+it.each([
+  ['wep', 'web'],
+  ['wbe', 'web'],
+  ['WBE', 'web'],
+  ['dbs', 'db'],
+  ['database', undefined],
+])('the name nearest to %s is %s', (text, nearest) => {
+  expect(nearestText(text, ['db', 'one', 'web'])).toBe(nearest);
+});
