@@ -97,7 +97,10 @@ it('distant relays get the time to vouch for the members behind a firewall', () 
   expect(failures.map(({ name }) => name).toSorted()).toEqual(['n2', 'n3', 'n6']);
 });
 
-it('two deaths during a short cut by a rejecting firewall fail nobody behind it', () => {
+it.each([
+  ['before it', [4, 5]],
+  ['before it, and one after it', [4, 5, 0]],
+])('a short rejection of a group fails none of it if two processes end %s', (_, places) => {
   const sim = createSimulation({ seed: 1 });
   sim.startSettled(20);
   sim.run(5_000);
@@ -105,12 +108,13 @@ it('two deaths during a short cut by a rejecting firewall fail nobody behind it'
   const near = far.splice(0, 6);
   sim.faults.link(near, far, { isBlocked: true, isRejected: true });
   sim.faults.link(far, near, { isBlocked: true, isRejected: true });
-  for (const id of near.slice(-2)) sim.crash(id);
+  const ended = places.map((at) => near[at]!);
+  for (const id of ended) sim.crash(id);
   sim.run(3_000);
   const failures = sim.liveNodes.flatMap(({ events }) =>
     events.filter(({ kind }) => kind === 'member-failed'),
   );
-  expect(new Set(failures.map(({ name }) => name))).toEqual(new Set(near.slice(-2)));
+  expect(new Set(failures.map(({ name }) => name))).toEqual(new Set(ended));
 });
 
 it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms on', (atMs) => {

@@ -5,8 +5,8 @@
  *
  * A firewall refuses connections too, and a second witness would usually stand behind the same one. So the other
  * members are asked to ping the group, and a member fails only if none of them reaches it. A firewall can also cut off
- * all of them. But a group that ends closes the tethers at both of its ends, so a member fails only if a later one of
- * the group was seen to end.
+ * all of them. But a group that ends closes all tethers at both of its ends, so the group fails only if the two
+ * members at its far end were seen to end. After only one, a tether of the group may still be open.
  */
 
 import { sameAddress } from '../../model/address.ts';
@@ -21,6 +21,7 @@ import type { DeathChecks } from './death-checks.ts';
 import { indirectPingFor, pingFor, pingOverTcp } from './prober.ts';
 import { groupMax, isLivePeer, sendToPeers } from './recent-deaths.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
+import { tethersDialled } from './tethers.ts';
 import type { Tethers } from './tethers.ts';
 
 interface Target {
@@ -79,7 +80,9 @@ export class GroupCheck {
     const silent = check.targets.filter(({ member }) => isUnchanged(ctx, member));
     if (silent.length > 0 && check.rounds < refusalsWanted) return round(ctx, check, silent);
     const refusing = silent.filter(({ refusals }) => refusals >= refusalsWanted);
-    this.#declare(ctx, check, this.#enclosed(ctx, check, refusing));
+    const last = refusing.at(-1)?.member;
+    if (last !== undefined && this.#hasEndedAfter(ctx, check, last))
+      this.#declare(ctx, check, refusing);
     // The news from the other end of the group may still be on its way.
     if (refusing.length > 0 && this.#deaths.isWitness(ctx)) this.#isOutdated = true;
     // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
@@ -101,32 +104,37 @@ export class GroupCheck {
     ctx.arm(Math.max(secondAttemptMs, ackMsOf(ctx, members)), { kind: 'group-check' });
   }
 
-  /** The live members between this node and the next one to which it has a tether. */
-  #unwatched(ctx: DetectionScope): readonly Member[] {
-    // The shared ring is missing or out of date while a large cluster changes.
-    const names = ctx.roster.names.filter((name) => isLivePeer(ctx, name)).sort();
-    const first = indexAfter(names, ctx.options.name);
-    const tethered = this.#tethers.names;
-    const members: Member[] = [];
-    for (const name of [...names.slice(first), ...names.slice(0, first)]) {
-      if (tethered.has(name) || members.length === groupMax) break;
-      // Where UDP is blocked, nothing tells a restarting proxy from a dead process.
-      if (ctx.reconnectHints.tcpOnly.has(name)) continue;
-      const member = ctx.members.get(name) as Member;
-      // The answer of a Serf agent must not end the check, because that agent does not check those that follow it.
-      if (!this.#tethers.isUnsupportedBy(member)) members.push(member);
-    }
-    return members;
+  /** The live members that a check covers. */
+  #candidates(ctx: DetectionScope): readonly string[] {
+    return ctx.roster.names.filter(
+      (name) =>
+        isLivePeer(ctx, name) &&
+        // Where UDP is blocked, nothing tells a restarting proxy from a dead process.
+        !ctx.reconnectHints.tcpOnly.has(name) &&
+        // The answer of a Serf agent must not end the check, because that agent does not check those that follow it.
+        !this.#tethers.isUnsupportedBy(ctx.members.get(name) as Member),
+    );
   }
 
-  /** The targets that lie between this node and a member of the group that was seen to end. */
-  #enclosed(ctx: DetectionScope, { bound }: Check, targets: readonly Target[]): readonly Target[] {
-    const self = ctx.options.name;
-    const bounds = [bound, ...this.#tethers.names];
-    const ends = this.#deaths
-      .seen(ctx)
-      .filter((name) => bounds.every((one) => isBetween(self, name, one)));
-    return targets.filter(({ member }) => ends.some((end) => isBetween(self, member.name, end)));
+  /** The live members between this node and the next one to which it has a tether. */
+  #unwatched(ctx: DetectionScope): readonly Member[] {
+    return namesUpTo(ctx, this.#candidates(ctx), this.#tethers.names)
+      .slice(0, groupMax)
+      .map((name) => ctx.members.get(name) as Member);
+  }
+
+  /** Whether so many members in a row after `last` were seen to end that no open tether can lead past them. */
+  #hasEndedAfter(ctx: DetectionScope, { bound }: Check, last: Member): boolean {
+    const seen = new Set(this.#deaths.seen(ctx));
+    const bounds = new Set([bound, ...this.#tethers.names]);
+    const names = namesUpTo(ctx, [...this.#candidates(ctx), ...seen], bounds);
+    if (!names.includes(last.name)) return false;
+    let inRow = 0;
+    for (const name of names.slice(names.indexOf(last.name))) {
+      inRow = seen.has(name) ? inRow + 1 : 0;
+      if (inRow === tethersDialled) return true;
+    }
+    return false;
   }
 
   #declare(ctx: DetectionScope, { startedAt }: Check, dead: readonly Target[]): void {
@@ -141,9 +149,18 @@ export class GroupCheck {
   }
 }
 
-/** Whether `name` comes after `from` and before `to` on the ring. If those two are equal, every other name does. */
-function isBetween(from: string, name: string, to: string): boolean {
-  return from < to ? from < name && name < to : from < name || name < to;
+/** The names that follow this node in name order, up to the first of `bounds`. */
+function namesUpTo(
+  ctx: DetectionScope,
+  names: readonly string[],
+  bounds: ReadonlySet<string>,
+): readonly string[] {
+  // The shared ring is missing or out of date while a large cluster changes.
+  const ring = [...names, ...bounds].sort();
+  const first = indexAfter(ring, ctx.options.name);
+  const following = [...ring.slice(first), ...ring.slice(0, first)];
+  const end = following.findIndex((name) => bounds.has(name));
+  return end === -1 ? following : following.slice(0, end);
 }
 
 function addTarget(ctx: DetectionScope, check: Check, member: Member): Target {

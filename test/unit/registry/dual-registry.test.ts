@@ -127,6 +127,17 @@ describe('a dual registry', () => {
     expect([log.instance?.mode, store.entries.get('b/log')?.record.mode]).toEqual([mode, mode]);
   });
 
+  it.each(['drain', 'a drain of the registry'] as const)(
+    'does not let a pending update of the mode undo %s in the shadow',
+    async (later) => {
+      const log = await dual.register('log', { port: 1 });
+      await Promise.all([calls['update to serving'](log), calls[later](log)]);
+      await waitFor(() => store.entries.get('b/log')?.record.tags.length === 1);
+      const modes = [log.instance?.mode, store.entries.get('b/log')?.record.mode];
+      expect(modes).toEqual(['draining', 'draining']);
+    },
+  );
+
   it('refuses a value that is not a registry', () => {
     expect(() => dualRegistry({ read } as never)).toThrow(/shadow/);
   });

@@ -10,7 +10,7 @@ import { addressOf, alive, Harness } from '../harness.ts';
 /** `walled` refuses the node's connections, but answers relays. `vanished` answers nothing. */
 type Conduct = 'well' | 'serf' | 'ended' | 'walled' | 'vanished' | 'tcp-only';
 
-const peers = ['b', 'c', 'd', 'e', 'f', 'g', 'h'];
+const peers = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 
 /** The node `a`, which has tethers to `b` and `c`, among members whose answers the test decides. */
 class Scene {
@@ -45,7 +45,7 @@ class Scene {
   /** Another node has seen these members end. */
   hearOf(names: string): this {
     for (const node of names)
-      this.node.hear('h', { kind: 'dead', incarnation: 1, node, from: 'z' });
+      this.node.hear('j', { kind: 'dead', incarnation: 1, node, from: 'z' });
     return this.set(names, 'ended');
   }
 
@@ -59,7 +59,7 @@ class Scene {
         if (['well', 'serf'].includes(this.#conductOf(name))) ack(name, sequence);
       }
       for (const ping of this.#unseen('relayed', node.sentOf('indirect-ping'))) {
-        if (this.#conductOf(ping.node) === 'walled') ack('h', ping.sequence);
+        if (this.#conductOf(ping.node) === 'walled') ack('j', ping.sequence);
       }
       node.advance(50);
     }
@@ -93,12 +93,12 @@ class Scene {
 }
 
 describe('a node whose tethers have ended', () => {
-  const group = (scene = new Scene()) => scene.end('bcde').hearOf('f');
+  const group = (scene = new Scene()) => scene.end('bcde').hearOf('fg');
   const askedAbout = (name: string, { node }: Scene) =>
     node.sentOf('indirect-ping').filter((ping) => ping.node === name).length;
 
   it('declares the following members failed within a second, up to the first that answers', () => {
-    expect(group().end('h').run(1_000).failed).toBe('bcdef');
+    expect(group().end('i').run(1_000).failed).toBe('bcdefg');
   });
 
   it('asks no relay after a single death', () => {
@@ -106,32 +106,40 @@ describe('a node whose tethers have ended', () => {
   });
 
   it('checks no group if the tethers were reset, as a firewall does', () => {
-    expect(new Scene().end('bcdefg', false).hearOf('h').run(3_000).failed).toBe('bch');
+    expect(new Scene().end('bcdefg', false).hearOf('hi').run(3_000).failed).toBe('bchi');
   });
 
-  it('keeps members that may only be cut off, until a later one of them is seen to end', () => {
-    const scene = new Scene().set('f', 'walled').end('bcde').hearOf('g').run(4_000);
-    expect(scene.failed).toBe('bcg');
-    expect(scene.hearOf('e').run(1_000).failed).toBe('bcdeg');
+  it('keeps members that may only be cut off, until two later ones are seen to end', () => {
+    const scene = new Scene().set('g', 'walled').end('bcdef').hearOf('hi').run(4_000);
+    expect(scene.failed).toBe('bchi');
+    expect(scene.hearOf('ef').run(1_000).failed).toBe('bcdefhi');
+  });
+
+  it.each(['g', 'eg'])('keeps members whose tethers may lead past the deaths of %s', (names) => {
+    expect(new Scene().end('bcdef').hearOf(names).run(4_000).failed).toBe(`bc${names}`);
+  });
+
+  it('keeps a group if only deaths in its middle were seen, as behind a one-way firewall', () => {
+    expect(new Scene().end('bcdg').hearOf('ef').run(4_000).failed).toBe('bcef');
   });
 
   it('does not take the failure of a suspect for the end of a group', () => {
     const scene = new Scene();
-    scene.node.hear('h', { kind: 'suspect', incarnation: 1, node: 'f', from: 'h' });
-    expect(group(scene).run(3_000).failed).toBe('bcf');
+    scene.node.hear('j', { kind: 'suspect', incarnation: 1, node: 'f', from: 'j' });
+    expect(group(scene).run(3_000).failed).toBe('bcfg');
   });
 
   it('keeps the members that a relay reaches', () => {
-    expect(group().set('de', 'walled').run(3_000).failed).toBe('bcf');
+    expect(group().set('de', 'walled').run(3_000).failed).toBe('bcfg');
   });
 
   it('keeps a member that is silent but does not refuse', () => {
-    expect(group().set('d', 'vanished').run(3_000).failed).toBe('bcef');
+    expect(group().set('d', 'vanished').run(3_000).failed).toBe('bcefg');
   });
 
   it('keeps a member that answered its last probe only by TCP', () => {
     const scene = new Scene({ probeIntervalMs: 1_000 }).set('d', 'tcp-only').run(14_000);
-    expect(group(scene).run(1_000).failed).toBe('bcef');
+    expect(group(scene).run(1_000).failed).toBe('bcefg');
   });
 
   it('stops checking a member that has announced its restart', () => {
@@ -144,26 +152,26 @@ describe('a node whose tethers have ended', () => {
   it('discards the refusals from before a pause of its own process', () => {
     const scene = group().run(600).set('e', 'vanished');
     scene.node.input({ kind: 'paused', forMs: 1_000 });
-    expect(scene.run(1_000).failed).toBe('bcdf');
+    expect(scene.run(1_000).failed).toBe('bcdfg');
   });
 
   it('finds members that end just after they have answered', () => {
-    expect(group(new Scene().end('bc').run(50)).run(1_500).failed).toBe('bcdef');
+    expect(group(new Scene().end('bc').run(50)).run(1_500).failed).toBe('bcdefg');
   });
 
   it('checks once more if the members of a check have failed by other means', () => {
-    const scene = new Scene().end('bc').hearOf('bc').run(50).end('de').hearOf('f');
+    const scene = new Scene().end('bc').hearOf('bc').run(50).end('de').hearOf('fg');
     expect(askedAbout('d', scene.run(250))).toBeGreaterThan(0);
   });
 
   it('finds the members behind a Serf agent', () => {
-    expect(group().set('d', 'serf').run(3_000).failed).toBe('bcef');
+    expect(group().set('d', 'serf').run(3_000).failed).toBe('bcefg');
   });
 
   it('checks a member itself if the node that asked for the check ends too', () => {
-    const scene = new Scene().hearOf('efgh').run(50).end('d');
+    const scene = new Scene().hearOf('efghij').run(50).end('d');
     scene.node.hearSerf('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
-    expect(scene.end('bc').run(700).failed).toBe('bcdefgh');
+    expect(scene.end('bc').run(700).failed).toBe('bcdefghij');
   });
 
   it('waits for no witness that has failed', () => {
@@ -175,14 +183,14 @@ describe('a node whose tethers have ended', () => {
 
   it('checks again if a request for a tether is refused soon afterwards', () => {
     const scene = group().set('de', 'walled').run(3_000).end('de');
-    scene.node.hear('h', alive('d', 2), alive('i'));
-    expect(scene.run(3_000).failed).toBe('bcdef');
+    scene.node.hear('j', alive('d', 2), alive('k'));
+    expect(scene.run(3_000).failed).toBe('bcdefg');
   });
 
   it('stops checking ten seconds after the last death that it has seen', () => {
     const scene = new Scene().end('bcde').run(recentMs + 2_000);
     const asked = askedAbout('d', scene);
-    scene.node.hear('h', alive('d', 2), alive('i'));
+    scene.node.hear('j', alive('d', 2), alive('k'));
     expect(askedAbout('d', scene.run(3_000))).toBe(asked);
   });
 });
@@ -193,7 +201,7 @@ describe('the verdicts on dead processes', () => {
     const dead = scene
       .run(1_000)
       .node.sent.flatMap(({ to, message }) =>
-        to.ip === addressOf('h').ip && message.kind === 'dead' ? [message.node] : [],
+        to.ip === addressOf('j').ip && message.kind === 'dead' ? [message.node] : [],
       );
     return [...new Set(dead)].toSorted().join('');
   };
@@ -213,7 +221,7 @@ describe('the verdicts on dead processes', () => {
 
   it('are not passed on for other nodes in a large cluster', () => {
     const scene = withoutGossip();
-    for (let at = 0; at < 2 * groupMax; at += 1) scene.node.hear('h', alive(`h${at}`));
+    for (let at = 0; at < 2 * groupMax; at += 1) scene.node.hear('j', alive(`j${at}`));
     expect(sentToLast(scene.end('bc').run(2_000).hearOf('g'))).toBe('bc');
   });
 
