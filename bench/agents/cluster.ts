@@ -2,6 +2,7 @@
 
 import type { AgentKind, Agent, AgentOptions, Profile } from './agent.ts';
 import { launch } from './agent.ts';
+import { errorMessage } from '../../src/model/error-message.ts';
 import { pause, until } from '../harness/pause.ts';
 import type { Peer } from '../../test/support/peer-records.ts';
 import { observe } from './watcher.ts';
@@ -98,9 +99,17 @@ export async function withCluster<T>(
       watchers.push(...(await Promise.all(agents.map(observe))));
     }
     return await use(new Cluster(watchers));
+  } catch (cause) {
+    // Once the processes have ended, their output is complete.
+    await new Cluster(watchers).close();
+    throw new Error([errorMessage(cause), ...watchers.map(lastWordsOf)].join('\n'), { cause });
   } finally {
     await new Cluster(watchers).close();
   }
+}
+
+function lastWordsOf({ agent: { name, rpcAddress, child } }: Watcher): string {
+  return `${name} at ${rpcAddress} (${child.ending}):\n${child.lines.slice(-20).join('\n')}`;
 }
 
 /** In a mixed cluster every other one is Go's, the first too. */
