@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -35,6 +36,8 @@ export function checkOut(commit: string): string {
   const root = join(present, '.cache', `tests-${commit}`);
   if (!existsSync(root)) {
     const draft = mkdtempSync(`${root}-`);
+    // Some tests run the agent as another user.
+    chmodSync(draft, 0o755);
     mkdirSync(join(draft, '.cache'));
     execFileSync('tar', ['-x', '-C', draft], { input: git('archive', commit) });
     // The release's own `npm start` would build the release, in the place of the current package.
