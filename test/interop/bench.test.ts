@@ -17,18 +17,21 @@ function bench(...args: string[]) {
   });
 }
 
+// Two benchmarks at once can choose the same free port, and one then talks to the other's agent.
+const inTurn = { concurrent: false };
+
 // They choose their Go agent themselves.
 describeWithPeers(
   'a benchmark',
   () => {
-    it('gives a table of Go agents and Folkmoot, with ratios', async () => {
+    it('gives a table of Go agents and Folkmoot, with ratios', inTurn, async () => {
       const { stdout } = await bench('join', '--quick', '--kinds', 'go,folkmoot');
       expect(stdout).toMatch(
         /\| N = 3, local \| all see all, ms \|( [\d.,]+ \|){2} \*\*[\d.]+\*\* \|/,
       );
     });
 
-    it('measures the lower bound of a join’s duration', async () => {
+    it('measures the lower bound of a join’s duration', inTurn, async () => {
       const { stdout } = await bench('join', '--quick', '--kinds', 'floor');
       expect(stdout).toMatch(/\| N = 3, local \| all see all, ms \| [\d.,]+ \|/);
     });
