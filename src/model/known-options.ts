@@ -72,7 +72,7 @@ export function nearestText(text: string, known: readonly string[]): string | un
     other,
     distance: editDistance(text.toLowerCase(), other.toLowerCase()),
   }));
-  // Swapped letters count as two edits, which would also turn a short text into an unrelated name.
+  // 'wbe' is two edits from both 'web' and 'db', so a name with the same letters wins a tie.
   const hasSameLetters = (other: string): number => Number(lettersOf(other) === lettersOf(text));
   const [best] = distances.sort(
     (a, b) => a.distance - b.distance || hasSameLetters(b.other) - hasSameLetters(a.other),
