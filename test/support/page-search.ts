@@ -1,9 +1,19 @@
 /** Uses the search box of the web page as a person does. */
 
-import type { Page } from 'puppeteer-core';
+import type { Browser, Page } from 'puppeteer-core';
 import { expect } from 'vitest';
 
 import { expectSoon } from './browser.ts';
+
+/** Opens a page whose polled answers {@link expectEachRowFound} can hold back, also those that are under way. */
+export async function openSearchablePage(browser: Browser): Promise<Page> {
+  const page = await browser.newPage();
+  await page.evaluateOnNewDocument(`{
+    const { json } = Response.prototype;
+    Response.prototype.json = function () { return json.call(this).finally(() => window.held); };
+  }`);
+  return page;
+}
 
 /** The text of each row, without the symbols of statuses and the map's link, which are not data. */
 async function rowsOf(page: Page): Promise<readonly string[]> {
@@ -25,9 +35,8 @@ export async function searchFor(page: Page, text: string): Promise<void> {
 
 /** Checks that a search for the whole text of a row finds that row, and that a search for other text hides it. */
 export async function expectEachRowFound(page: Page): Promise<void> {
-  // The map gets no new round trips meanwhile, or a row could change between reading it and searching for it.
-  await page.evaluate(`window.plainFetch = fetch;
-    window.fetch = (url, init) => url.includes('places') ? new Promise(() => {}) : plainFetch(url, init)`);
+  // Otherwise a row could change between reading it and searching for it: a round trip, or a partition's reason.
+  await page.evaluate('void (window.held = new Promise((resolve) => (window.release = resolve)))');
   const rows = await rowsOf(page);
   expect(rows).not.toEqual([]);
   for (const row of rows) {
@@ -38,5 +47,5 @@ export async function expectEachRowFound(page: Page): Promise<void> {
   }
   await searchFor(page, '');
   await expectSoon(async () => expect(await rowsOf(page)).toHaveLength(rows.length));
-  await page.evaluate('window.fetch = plainFetch');
+  await page.evaluate('window.release()');
 }

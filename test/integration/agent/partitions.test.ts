@@ -12,7 +12,7 @@ import { serveRpc } from 'folkmoot/rpc';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { chromium, expectSeen, openBrowser, paleTexts } from '../../support/browser.ts';
-import { expectEachRowFound } from '../../support/page-search.ts';
+import { expectEachRowFound, openSearchablePage } from '../../support/page-search.ts';
 import { Crew } from '../../support/crew.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -96,7 +96,7 @@ describe('when the disk has room again', () => {
   it.skipIf(chromium === undefined)('the map on the web page follows', async () => {
     const browser = await openBrowser();
     crew.add({ [Symbol.asyncDispose]: () => browser.close() });
-    const page = await browser.newPage();
+    const page = await openSearchablePage(browser);
     const cells = () =>
       page.$$eval('td.strip', (strips) =>
         strips.map((strip) => [

@@ -24,7 +24,7 @@ import {
 } from '../../support/browser.ts';
 import { startHostedNode } from '../../support/folkmoot-host.ts';
 import type { HostedNode } from '../../support/folkmoot-host.ts';
-import { expectEachRowFound, searchFor } from '../../support/page-search.ts';
+import { expectEachRowFound, openSearchablePage, searchFor } from '../../support/page-search.ts';
 
 const hostile = '<img src=x onerror="document.title=\'run\'">';
 const readToken = 'let me see';
@@ -59,7 +59,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await other.join([formatAddress(node.address)]);
     await third.join(formatAddress(node.address));
     browser = await openBrowser();
-    page = await browser.newPage();
+    page = await openSearchablePage(browser);
     page.on('pageerror', (error) => errors.push(String(error)));
   });
 
