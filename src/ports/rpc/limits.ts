@@ -28,7 +28,7 @@ export const rpcLimits = {
    * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. A snapshot can list all instances of a
    * large service. Sending a snapshot for each change in a burst would be too expensive.
    */
-  stateBytesPerSecondMax: 2 * 1024 * 1024,
+  stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
    * Maximum total size of the input and output buffers of all connections. If the total exceeds this size, the server
    * closes the connection with the largest buffers.
