@@ -79,7 +79,64 @@ describe('a served server whose port is in use', () => {
   );
 });
 
+describe('a served server that closes before it has listened', () => {
+  async function serve(registry: Registry) {
+    const steps: string[] = [];
+    const server = createServer();
+    const served = await registry.serve('web', server, {
+      handOver: async () => steps.push(await sleep(5_000, 'handed over')),
+    });
+    served.signal.addEventListener('abort', () => steps.push('aborted'));
+    const close = () => new Promise((resolve) => server.close(() => resolve(steps.push('closed'))));
+    return { steps, server, served, close };
+  }
+
+  it('hands over before its callback, and before its signal is aborted', () =>
+    play(async (registry) => {
+      const { steps, served, close } = await serve(registry);
+      await Promise.all([close(), once(served.signal, 'abort')]);
+      expect(steps).toEqual(['handed over', expect.any(String), expect.any(String)]);
+    }));
+
+  it('hands over once if the registry stops meanwhile, and that stop waits for it', () =>
+    play(async (registry) => {
+      const { steps, server } = await serve(registry);
+      server.close();
+      await sleep(1_000);
+      await registry.stop();
+      expect(steps).toEqual(['handed over', 'aborted']);
+    }));
+
+  it('hands nothing over if it listens again at once', () =>
+    play(async (registry) => {
+      const { steps, server } = await serve(registry);
+      server.close().listen(80);
+      await sleep(10_000);
+      expect([steps, registry.resolve('web').length]).toEqual([[], 1]);
+    }));
+
+  it('is listed if it listens later, and hands over again at its stop', () =>
+    play(async (registry) => {
+      const { steps, server, close } = await serve(registry);
+      await close();
+      server.listen(80);
+      await registry.waitFor('web');
+      await close();
+      expect(steps).toEqual(['handed over', 'closed', 'handed over', 'aborted', 'closed']);
+    }));
+});
+
 describe('a served server', () => {
+  it('stays stopped if it listens only after its stop has aborted the signal', () =>
+    play(async (registry) => {
+      const server = createServer();
+      const served = await registry.serve('web', server);
+      served.signal.addEventListener('abort', () => server.listen(80));
+      await served.stop();
+      await sleep(1_000);
+      expect([served.signal.aborted, registry.registrations.size]).toEqual([true, 0]);
+    }));
+
   it('rejects `registered` if it closes during serve', () =>
     play(async (registry) => {
       for (const server of [createServer(), createServer().listen(80)]) {

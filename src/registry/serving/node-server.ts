@@ -2,7 +2,7 @@
 
 import type { Server } from 'node:net';
 
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn, nextTick } from '../../system/next-turn.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { idleTimeoutInterceptor } from './idle-timeout.ts';
 import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
@@ -75,12 +75,16 @@ function prepare(server: Server): NodeServer {
     ) {
       // After `EADDRINUSE`, programs call `close` and then `listen` again. A drain would close the new listener.
       const listensBefore = listens;
+      const abandoned = (): ServedService[] => (listens === listensBefore ? services : []);
       for (const service of services) service.wasClosed = true;
-      inNextTurn(() => {
-        if (listens === listensBefore)
-          for (const service of services) if (service.awaitsListen) service.suspend();
-      });
-      return close(() => typeof callback === 'function' && callback());
+      const finish = async (): Promise<void> => {
+        await Promise.all(abandoned().map((service) => service.handOver()));
+        if (typeof callback === 'function') nextTick(callback);
+        inNextTurn(() => {
+          for (const service of abandoned()) if (service.awaitsListen) service.suspend();
+        });
+      };
+      return close(() => void finish());
     }
     closer.stopAll(callback);
     return server;

@@ -75,6 +75,7 @@ export class ServedService implements Served, RunningServer {
   /** Aborted when the stop times out. If several callers stop the service, the earliest deadline applies. */
   readonly #deadline = new AbortController();
   #registration: Registration | undefined;
+  #handingOver: Promise<void> | undefined;
   #registering: Promise<void> | undefined;
   #draining: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
@@ -155,6 +156,14 @@ export class ServedService implements Served, RunningServer {
     return this.#draining;
   }
 
+  /** Runs the program's `handOver` once, however many calls stop the server. Never rejects. */
+  handOver(): Promise<void> {
+    const { signal } = this.#deadline;
+    const run = async (): Promise<unknown> => this.#parts.options.handOver?.(signal);
+    this.#handingOver ??= this.#quietly('hand-over', () => abortable(run(), signal));
+    return this.#handingOver;
+  }
+
   /** Deregisters the service. An error is logged instead of thrown. */
   async deregister(): Promise<void> {
     this.#deregistering ??= this.#quietly('deregister', async () => {
@@ -175,7 +184,9 @@ export class ServedService implements Served, RunningServer {
 
   /** Undoes `suspend`, because the program tries to listen again after all. */
   resume(): void {
-    if (!this.awaitsListen || !this.signal.aborted) return;
+    if (!this.awaitsListen) return;
+    this.#handingOver = undefined;
+    if (!this.signal.aborted) return;
     this.#registered = new Deferred();
     this.#closing = new AbortController();
     this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
@@ -295,8 +306,7 @@ export class ServedService implements Served, RunningServer {
         await this.#quietly('drain', () => abortable(this.#awaitDistantCallers(), signal));
       await server.quiet(graceMsMax, signal);
     }
-    const handOver = async (): Promise<unknown> => options.handOver?.(signal);
-    if (!signal.aborted) await this.#quietly('hand-over', () => abortable(handOver(), signal));
+    if (!signal.aborted) await this.handOver();
     this.#closing.abort();
   }
 
