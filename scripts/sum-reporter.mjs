@@ -68,11 +68,11 @@ function addFailure(sum, name, errors) {
 }
 
 function textOf({ message, stack, diff }) {
-  const where = (stack ?? '').split('\n').filter(isOurs).join('\n');
+  const where = (stack ?? '').split('\n').filter(isOfProject).join('\n');
   return [message, diff, where].filter(Boolean).join('\n');
 }
 
-function isOurs(line) {
+function isOfProject(line) {
   return line.startsWith('    at ') && !line.includes('node_modules') && !line.includes('node:');
 }
 

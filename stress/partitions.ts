@@ -95,7 +95,7 @@ async function startMembers(network: Network, crew: Crew): Promise<readonly Obse
   for (const [place, host] of network.hosts.entries()) {
     const config = { reconnect_interval: `${reconnectMs}ms` };
     const limits = { reconnectIntervalMs: reconnectMs };
-    const [profile, name] = ['lan', `${place % 2 === 0 ? 'go' : 'our'}-${place}`] as const;
+    const [profile, name] = ['lan', `${place % 2 === 0 ? 'go' : 'moot'}-${place}`] as const;
     const member =
       place % 2 === 0
         ? await startGoAgent({ ...host, peer, port, name, profile, config })

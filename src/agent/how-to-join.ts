@@ -8,21 +8,21 @@ import type { StartFlags } from './start-flags.ts';
 /** Returns the join commands to print. They show `$KEY` instead of the real key, because output is often logged. */
 export function howToJoin(node: { readonly address: Address }, flags: StartFlags): string[] {
   const address = formatAddress(node.address);
-  const ours = ['npm start --', `--join ${address}`];
-  const serfs = ['serf agent', `-join ${address}`];
+  const folkmoot = ['npm start --', `--join ${address}`];
+  const serf = ['serf agent', `-join ${address}`];
   // If this node is on loopback, tell Serf to bind to loopback too. Otherwise this node could not reach Serf.
   if (isLoopback(node.address.ip))
-    serfs.push(`-bind ${formatAddress({ ip: unmapIp(node.address.ip), port: gossipPort })}`);
-  else ours.push(`--bind 0.0.0.0:${gossipPort}`);
-  for (const command of [ours, serfs]) {
-    const dashes = command === ours ? '--' : '-';
+    serf.push(`-bind ${formatAddress({ ip: unmapIp(node.address.ip), port: gossipPort })}`);
+  else folkmoot.push(`--bind 0.0.0.0:${gossipPort}`);
+  for (const command of [folkmoot, serf]) {
+    const dashes = command === folkmoot ? '--' : '-';
     if (flags.encrypt !== undefined) command.push(`${dashes}encrypt "$KEY"`);
     if (flags.profile !== 'lan') command.push(`${dashes}profile ${flags.profile}`);
   }
-  if (flags.label !== undefined) ours.push(`--label ${shellQuoted(flags.label)}`);
-  const lines = [`  ${ours.join(' ')}`];
+  if (flags.label !== undefined) folkmoot.push(`--label ${shellQuoted(flags.label)}`);
+  const lines = [`  ${folkmoot.join(' ')}`];
   // Show the Serf command only if the cluster has no label, because Serf's agent has no flag to set a label.
-  if (flags.label === undefined) lines.push(`  ${serfs.join(' ')}`);
+  if (flags.label === undefined) lines.push(`  ${serf.join(' ')}`);
   const withKey = flags.encrypt === undefined ? '' : ' (KEY is the key of this one)';
   return [`Another node joins it by${withKey}:`, ...lines];
 }

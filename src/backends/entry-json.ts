@@ -66,8 +66,8 @@ export function toStored({ node, epoch, ttlMs, record, outputs }: Entry): Stored
 export function fromStored(value: unknown, version: number): Entry | undefined {
   const stored = objectOf(value);
   const { service, address, node, id, epoch, weight, zone, mode } = stored;
-  const isOurs = isNamed(node) && isNamed(id) && isWhole(epoch, Number.MAX_SAFE_INTEGER);
-  const port = isOurs && stored['port'] === null ? 0 : stored['port'];
+  const isFolkmoot = isNamed(node) && isNamed(id) && isWhole(epoch, Number.MAX_SAFE_INTEGER);
+  const port = isFolkmoot && stored['port'] === null ? 0 : stored['port'];
   if (!isNamed(service) || !isUsableAddress(address) || !isPort(port)) return undefined;
   const checks = checksOf(stored['checks']);
   return {
@@ -85,7 +85,7 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
       checks: checks.map(({ summary }) => summary),
       ...laterFields(stored),
     }),
-    epoch: isOurs ? epoch : 0,
+    epoch: isFolkmoot ? epoch : 0,
     version,
     isAlive: true,
     ...ttlOf(stored['ttlMs']),

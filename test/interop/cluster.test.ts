@@ -25,30 +25,30 @@ const joinOrders = {
   'Folkmoot nodes join the Go agents': [
     ['go-2', 'go-1'],
     ['go-3', 'go-1'],
-    ['our-1', 'go-1'],
-    ['our-2', 'go-2'],
-    ['our-3', 'go-3'],
+    ['moot-1', 'go-1'],
+    ['moot-2', 'go-2'],
+    ['moot-3', 'go-3'],
   ],
   'the Go agents join Folkmoot nodes': [
-    ['our-2', 'our-1'],
-    ['our-3', 'our-1'],
-    ['go-1', 'our-1'],
-    ['go-2', 'our-2'],
-    ['go-3', 'our-3'],
+    ['moot-2', 'moot-1'],
+    ['moot-3', 'moot-1'],
+    ['go-1', 'moot-1'],
+    ['go-2', 'moot-2'],
+    ['go-3', 'moot-3'],
   ],
   'they join in turn': [
-    ['our-1', 'go-1'],
-    ['go-2', 'our-1'],
-    ['our-2', 'go-2'],
-    ['go-3', 'our-2'],
-    ['our-3', 'go-3'],
+    ['moot-1', 'go-1'],
+    ['go-2', 'moot-1'],
+    ['moot-2', 'go-2'],
+    ['go-3', 'moot-2'],
+    ['moot-3', 'go-3'],
   ],
   'two clusters become one': [
     ['go-2', 'go-1'],
     ['go-3', 'go-2'],
-    ['our-2', 'our-1'],
-    ['our-3', 'our-2'],
-    ['our-3', 'go-3'],
+    ['moot-2', 'moot-1'],
+    ['moot-3', 'moot-2'],
+    ['moot-3', 'go-3'],
   ],
 } as const;
 
@@ -84,7 +84,7 @@ describeWithPeers('three Go agents and three Folkmoot nodes', (peer) => {
       for (const index of [1, 2, 3]) {
         agents.push(crew.add(await startGo(peer, `go-${index}`, setting, encrypt)));
         const { profile, ip } = setting;
-        const name = `our-${index}`;
+        const name = `moot-${index}`;
         const options = { name, ip, profile, tags: tagsOf(name), encryptKey: encrypt };
         folkmootNodes.push(await host.createNode(options));
       }
@@ -119,7 +119,7 @@ describe('Folkmoot nodes with a label', { concurrent: true }, () => {
     const security = { label: 'blue', ...(encrypted ? { encryptKey: newKey(32) } : {}) };
     const nodes = [];
     for (const index of [1, 2, 3]) {
-      const name = `our-${index}`;
+      const name = `moot-${index}`;
       nodes.push(await host.createNode({ name, ip, tags: tagsOf(name), ...security }));
     }
     const [first, ...others] = nodes;
@@ -140,7 +140,7 @@ function startGo(
 
 /** Tags that a careless codec would spoil. */
 function tagsOf(name: string): Readonly<Record<string, string>> {
-  return { role: name.startsWith('go') ? 'go' : 'our', 'größe ☃': 'a=b, c', empty: '' };
+  return { role: name.startsWith('go') ? 'go' : 'moot', 'größe ☃': 'a=b, c', empty: '' };
 }
 
 function newKey(bytes: number): string {

@@ -19,9 +19,9 @@ import type { Peer } from '../support/peers.ts';
 
 /** Both Folkmoot nodes stand behind a relay, so the way between them leads through both. */
 const ways = [
-  { a: 'go', b: 'our-1', rttMsMin: 40 },
-  { a: 'go', b: 'our-2', rttMsMin: 80 },
-  { a: 'our-1', b: 'our-2', rttMsMin: 120 },
+  { a: 'go', b: 'moot-1', rttMsMin: 40 },
+  { a: 'go', b: 'moot-2', rttMsMin: 80 },
+  { a: 'moot-1', b: 'moot-2', rttMsMin: 120 },
 ] as const;
 
 /** Round trips of which the median is taken for the truth. */
@@ -37,13 +37,13 @@ type Judge = (
 /** Waits until `judge` accepts each member's estimate of each round trip. */
 export async function learnDistances(peer: Peer, judge: Judge): Promise<void> {
   await using go = await startGoAgent({ peer, name: 'go', profile: 'local' });
-  await using folkmoot1 = await startDistant('our-1', 40);
-  await using folkmoot2 = await startDistant('our-2', 80);
+  await using folkmoot1 = await startDistant('moot-1', 40);
+  await using folkmoot2 = await startDistant('moot-2', 80);
   for (const { runtime } of [folkmoot1, folkmoot2]) {
     const target = { ip: '127.0.0.1', port: go.port };
     await runtime.command({ kind: 'join', targets: [target], ignoreOld: false });
   }
-  const nodes = { 'our-1': folkmoot1, 'our-2': folkmoot2 };
+  const nodes = { 'moot-1': folkmoot1, 'moot-2': folkmoot2 };
   await waitFor(
     async () => {
       const truths = await Promise.all(
@@ -55,8 +55,8 @@ export async function learnDistances(peer: Peer, judge: Judge): Promise<void> {
       );
       for (const { a, b, rtt, rttMsMin } of truths) {
         judge(await goEstimate(go, a, b), { rtt, rttMsMin }, `${a}, ${b} by go`);
-        judge(rttMs(folkmoot1.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-1`);
-        judge(rttMs(folkmoot2.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by our-2`);
+        judge(rttMs(folkmoot1.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by moot-1`);
+        judge(rttMs(folkmoot2.coordinates, a, b), { rtt, rttMsMin }, `${a}, ${b} by moot-2`);
       }
       return true;
     },

@@ -30,8 +30,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
     const sent: string[] = [];
     await Promise.all([
       sendAtPace(eventsEach, everyMs, async (count) => {
-        await folkmoot1.emit('from-our', `${count} ü☃`);
-        sent.push(`from-our ${count} ü☃`);
+        await folkmoot1.emit('from-moot', `${count} ü☃`);
+        sent.push(`from-moot ${count} ü☃`);
       }),
       sendAtPace(eventsEach, everyMs, async (count) => {
         await go1.emit('from-go', `${count} ü☃`);
@@ -39,9 +39,9 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
       }),
     ]);
     await expectAllHear(hearers, sent);
-    const fromFolkmoot = sent.filter((line) => line.startsWith('from-our'));
+    const fromFolkmoot = sent.filter((line) => line.startsWith('from-moot'));
     const first = hearers.find(({ name }) => name === folkmoot1.name)?.heard() ?? [];
-    expect(first.filter((line) => line.startsWith('from-our'))).toEqual(fromFolkmoot);
+    expect(first.filter((line) => line.startsWith('from-moot'))).toEqual(fromFolkmoot);
   }); // TestSerf_eventsUser
 
   it('hear two hundred events in a row that may be coalesced, of a name each, each once', async () => {
@@ -54,8 +54,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
     const sent: string[] = [];
     await Promise.all([
       sendAtPace(eventsEach, everyMs, async (count) => {
-        await folkmoot2.emit(`our-${count}`, `${count}`, { coalesce: true });
-        sent.push(`our-${count} ${count}`);
+        await folkmoot2.emit(`moot-${count}`, `${count}`, { coalesce: true });
+        sent.push(`moot-${count} ${count}`);
       }),
       sendAtPace(eventsEach, everyMs, async (count) => {
         await go2.emit(`go-${count}`, `${count}`, { coalesce: true });
@@ -89,7 +89,7 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
       }
     }
     expect(told).toContain(1);
-    expect(hearers.find(({ name }) => name === 'our-1')?.heard()).toHaveLength(60);
+    expect(hearers.find(({ name }) => name === 'moot-1')?.heard()).toHaveLength(60);
   }); // TestUserEventCoalesce_Basic
 
   it('replay earlier events to a late joiner, Go agent or Folkmoot, unless it ignores them', async () => {
@@ -102,8 +102,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
     }
     await expectAllHear(hearers, sent);
     const lateGo = await startGoHearer(crew, 'go-late', { peer });
-    const late = await startFolkmootHearer(crew, 'our-late', {});
-    const fresh = await startFolkmootHearer(crew, 'our-fresh', {});
+    const late = await startFolkmootHearer(crew, 'moot-late', {});
+    const fresh = await startFolkmootHearer(crew, 'moot-fresh', {});
     await lateGo.agent.serf('join', '-replay', at(folkmootNodes[1]));
     await late.node.join([agents[1].address]);
     await fresh.node.join([agents[1].address], { ignoreOld: true });

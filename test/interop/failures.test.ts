@@ -34,16 +34,16 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 
   it('a Folkmoot node that is killed has failed for all, and is alive again for all once restarted', async () => {
     await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2, our2Options } = await startCluster(crew, peer);
+    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(crew, peer);
     await folkmoot2.host.kill();
-    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
-    await folkmoot1.hears('member-failed our-2');
+    await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
+    await folkmoot1.hears('member-failed moot-2');
 
-    const again = crew.add(await startHostedNode(our2Options));
+    const again = crew.add(await startHostedNode(folkmoot2Options));
     await again.join(go1.address);
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
     await expectNoConflict([go1, go2], [folkmoot1, again]);
-    expect(await eventsAbout(folkmoot1, 'our-2')).toEqual([
+    expect(await eventsAbout(folkmoot1, 'moot-2')).toEqual([
       'member-join',
       'member-failed',
       'member-join',
@@ -52,15 +52,15 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 
   it('a Folkmoot node that comes back without joining is found by the Go agents', async () => {
     await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2, our2Options } = await startCluster(crew, peer);
+    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(crew, peer);
     await folkmoot2.host.kill();
-    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
-    const again = crew.add(await startHostedNode(our2Options));
+    await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
+    const again = crew.add(await startHostedNode(folkmoot2Options));
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]), 60_000);
     await expectNoConflict([go1, go2], [folkmoot1, again]);
   });
 
-  it.each(['go-2', 'our-2'])(
+  it.each(['go-2', 'moot-2'])(
     '%s, stopped until it is suspected, refutes and never fails',
     async (name) => {
       await using crew = new Crew();
@@ -69,12 +69,12 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
       const paused = name === 'go-2' ? go2 : folkmoot2.host;
       paused.signal('SIGSTOP');
       await waitFor(async () => (await folkmoot1.suspicions()).includes(`member-suspect ${name}`), {
-        describe: `our-1 suspects ${name}`,
+        describe: `moot-1 suspects ${name}`,
         everyMs: 20,
       });
       paused.signal('SIGCONT');
       await waitFor(async () => (await folkmoot1.suspicions()).includes(`member-refuted ${name}`), {
-        describe: `our-1 hears that ${name} refutes`,
+        describe: `moot-1 hears that ${name} refutes`,
       });
       await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
       for (const folkmoot of [folkmoot1, folkmoot2]) {
@@ -92,8 +92,8 @@ interface Cluster {
   readonly go2: GoAgent;
   readonly folkmoot1: HostedNode;
   readonly folkmoot2: HostedNode;
-  /** What starts `our2` again: same name, address and tags. */
-  readonly our2Options: HostedNodeOptions;
+  /** What starts `folkmoot2` again: same name, address and tags. */
+  readonly folkmoot2Options: HostedNodeOptions;
 }
 
 async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
@@ -103,13 +103,13 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const go2 = crew.add(
     await startGoAgent({ peer, config, name: 'go-2', tags: { role: 'b' }, join: [go1.address] }),
   );
-  const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
-  const folkmoot2 = crew.add(await startHostedNode({ name: 'our-2', tags: { role: 'd' } }));
+  const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
+  const folkmoot2 = crew.add(await startHostedNode({ name: 'moot-2', tags: { role: 'd' } }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
-  const our2Options = { name: 'our-2', port: folkmoot2.port, tags: folkmoot2.tags };
-  return { go1, go2, folkmoot1, folkmoot2, our2Options };
+  const folkmoot2Options = { name: 'moot-2', port: folkmoot2.port, tags: folkmoot2.tags };
+  return { go1, go2, folkmoot1, folkmoot2, folkmoot2Options };
 }
 
 async function eventsAbout(folkmoot: HostedNode, name: string): Promise<readonly string[]> {

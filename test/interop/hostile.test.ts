@@ -31,7 +31,7 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
       await using crew = new Crew();
       const encrypt = go === undefined ? {} : { encrypt: go };
       const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
-      const node = crew.add(await startHostedNode({ name: 'our', encryptKey: folkmoot }));
+      const node = crew.add(await startHostedNode({ name: 'moot', encryptKey: folkmoot }));
       const error = await errorOf(node.join(agent.address));
       expect(error).toMatchObject({ code: 'ERR_JOIN' });
       expect(error.message).toContain(agent.address);
@@ -58,7 +58,7 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
     const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
-    const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
+    const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
     await folkmoot1.join(go1.address);
     await allSee([go1, go2, folkmoot1], aliveView([go1, go2, folkmoot1]));
     const second = crew.add(await startHostedNode({ name: 'go-2' }));
@@ -74,14 +74,14 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   it('keeps its name against a Go agent that comes later', async () => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const folkmoot1 = crew.add(await startHostedNode({ name: 'our-1' }));
-    const folkmoot2 = crew.add(await startHostedNode({ name: 'our-2' }));
+    const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
+    const folkmoot2 = crew.add(await startHostedNode({ name: 'moot-2' }));
     await folkmoot1.join(go1.address);
     await folkmoot2.join(go1.address);
     await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
-    const second = crew.add(await startGoAgent({ peer, name: 'our-2' }));
+    const second = crew.add(await startGoAgent({ peer, name: 'moot-2' }));
     await second.join(go1.address);
-    await waitFor(() => second.hasEnded, { describe: 'the second our-2 gives up' });
+    await waitFor(() => second.hasEnded, { describe: 'the second moot-2 gives up' });
     await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
     expect(await folkmoot2.state()).toBe('alive');
   });
@@ -113,14 +113,14 @@ describe('a Folkmoot node', { concurrent: true }, () => {
     else taken.listen(port, ip);
     await once(taken, 'listening');
     await using host = await startHost();
-    const error = await errorOf(host.createNode({ name: 'our', port }));
+    const error = await errorOf(host.createNode({ name: 'moot', port }));
     expect(error.code).toBe('ERR_BIND');
     expect(error.message).toContain(`${ip}:${port}`);
     taken.close();
   });
 
   it('says which address could not be joined, and why', async () => {
-    await using node = await startHostedNode({ name: 'our' });
+    await using node = await startHostedNode({ name: 'moot' });
     const nobody = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const unknown = 'no-such-host.invalid:7946';
     const error = await errorOf(node.join(nobody, unknown));

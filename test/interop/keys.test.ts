@@ -101,12 +101,12 @@ describeWithPeers('an encrypted cluster of two Go agents and two Folkmoot nodes'
     });
     await untilDone(() =>
       expect(agents[0].serf('keys', `-remove=${key}`)).rejects.toThrow(
-        /our-1.*removing the primary key is not allowed[^]*4\/4 nodes reported failure/,
+        /moot-1.*removing the primary key is not allowed[^]*4\/4 nodes reported failure/,
       ),
     );
     await untilDone(() =>
       expect(agents[0].serf('keys', `-use=${newKeyText()}`)).rejects.toThrow(
-        /our-2.*requested key is not in the keyring/,
+        /moot-2.*requested key is not in the keyring/,
       ),
     );
   });
@@ -123,8 +123,8 @@ interface Events {
 function startEvents({ agents, folkmootNodes }: MixedCluster): Events {
   const sent: string[] = [];
   const fromFolkmoot = startTraffic(everyMs.folkmoot, async (count) => {
-    await folkmootNodes[1].emit('our', `${count}`);
-    sent.push(`our ${count}`);
+    await folkmootNodes[1].emit('moot', `${count}`);
+    sent.push(`moot ${count}`);
   });
   const fromGo = startTraffic(everyMs.go, async (count) => {
     await agents[1].emit('go', `${count}`);

@@ -21,8 +21,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await folkmoot2.leave();
     expect(await folkmoot2.state()).toBe('left');
     await folkmoot2.shutdown();
-    await allSeeStatus([go1, folkmoot1], 'our-2', 'left');
-    await folkmoot1.hears('member-leave our-2');
+    await allSeeStatus([go1, folkmoot1], 'moot-2', 'left');
+    await folkmoot1.hears('member-leave moot-2');
     expect(await folkmoot1.events()).not.toContainEqual(expect.stringContaining('member-failed'));
     // Between two Go agents, the dead message can overtake the leave intent.
     expect(go1.log).not.toMatch(/EventMemberFailed: (?!go-2 )/);
@@ -35,11 +35,11 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await folkmoot2.leave();
     await folkmoot2.host.kill();
     await allSeeStatus([go1, folkmoot1], 'go-2', 'left');
-    await allSeeStatus([go1, folkmoot1], 'our-2', 'left');
+    await allSeeStatus([go1, folkmoot1], 'moot-2', 'left');
     await go2.start();
     await go2.join(folkmoot1.address);
     const again = crew.add(
-      await startHostedNode({ name: 'our-2', port: folkmoot2.port, tags: folkmoot2.tags }),
+      await startHostedNode({ name: 'moot-2', port: folkmoot2.port, tags: folkmoot2.tags }),
     );
     await again.join(go1.address);
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
@@ -59,10 +59,10 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await using crew = new Crew();
     const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
     await folkmoot2.host.kill();
-    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'failed');
-    await go1.forceLeave('our-2');
-    await allSeeStatus([go1, go2, folkmoot1], 'our-2', 'left');
-    await folkmoot1.hears('member-leave our-2');
+    await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
+    await go1.forceLeave('moot-2');
+    await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'left');
+    await folkmoot1.hears('member-leave moot-2');
   });
 
   it('a pruned member is gone for all, whichever side pruned it', async () => {
@@ -73,18 +73,18 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await folkmoot1.forceLeave('go-2', { prune: true });
     await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'none');
     await folkmoot2.host.kill();
-    await allSeeStatus([go1, folkmoot1], 'our-2', 'failed');
-    await go1.forceLeave('our-2', { prune: true });
-    await allSeeStatus([go1, folkmoot1], 'our-2', 'none');
+    await allSeeStatus([go1, folkmoot1], 'moot-2', 'failed');
+    await go1.forceLeave('moot-2', { prune: true });
+    await allSeeStatus([go1, folkmoot1], 'moot-2', 'none');
     await folkmoot1.hears('member-reap go-2');
-    await folkmoot1.hears('member-reap our-2');
+    await folkmoot1.hears('member-reap moot-2');
   });
 
   it('a live member that is forced out stays, on either side', async () => {
     await using crew = new Crew();
     const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
     await folkmoot1.forceLeave('go-2');
-    await go1.forceLeave('our-2');
+    await go1.forceLeave('moot-2');
     await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
     expect(await folkmoot2.state()).toBe('alive');
   });
@@ -101,7 +101,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await go1.setTags({ only: '1' });
     await allSee(everybody, aliveView(everybody));
     const updates = (await folkmoot2.events()).filter((event) => event.startsWith('member-update'));
-    expect(updates.filter((event) => event.endsWith('our-1'))).toHaveLength(2);
+    expect(updates.filter((event) => event.endsWith('moot-1'))).toHaveLength(2);
     expect(updates.filter((event) => event.endsWith('go-1')).length).toBeGreaterThanOrEqual(2);
   });
 });
@@ -121,9 +121,9 @@ async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
   const go1 = crew.add(await startGoAgent({ peer, profile, name: 'go-1', tags: { role: 'a' } }));
   const go2 = crew.add(await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }));
   const folkmoot1 = crew.add(
-    await startHostedNode({ profile, name: 'our-1', tags: { role: 'c' } }),
+    await startHostedNode({ profile, name: 'moot-1', tags: { role: 'c' } }),
   );
-  const folkmoot2 = crew.add(await startHostedNode({ profile, name: 'our-2' }));
+  const folkmoot2 = crew.add(await startHostedNode({ profile, name: 'moot-2' }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));

@@ -30,8 +30,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes in network namespaces', 
       crew.add(await startGoAgent({ ...h1, peer, port, name: 'go-2', config: go })),
     ];
     const [folkmoot1, folkmoot2] = [
-      crew.add(await startHostedNode({ ip: h2.ip, port, name: 'our-1', limits: folkmoot }, h2)),
-      crew.add(await startHostedNode({ ip: h3.ip, port, name: 'our-2', limits: folkmoot }, h3)),
+      crew.add(await startHostedNode({ ip: h2.ip, port, name: 'moot-1', limits: folkmoot }, h2)),
+      crew.add(await startHostedNode({ ip: h3.ip, port, name: 'moot-2', limits: folkmoot }, h3)),
     ];
     const everybody = [go1, go2, folkmoot1, folkmoot2];
     for (const member of [go2, folkmoot1, folkmoot2]) await member.join(go1.address);
@@ -39,13 +39,13 @@ describeWithPeers('two Go agents and two Folkmoot nodes in network namespaces', 
 
     await network.split([h1, h3]);
     await Promise.all([
-      ...['go-2', 'our-2'].map((name) => allSeeStatus([go1, folkmoot1], name, 'failed', 90_000)),
-      ...['go-1', 'our-1'].map((name) => allSeeStatus([go2, folkmoot2], name, 'failed', 90_000)),
+      ...['go-2', 'moot-2'].map((name) => allSeeStatus([go1, folkmoot1], name, 'failed', 90_000)),
+      ...['go-1', 'moot-1'].map((name) => allSeeStatus([go2, folkmoot2], name, 'failed', 90_000)),
     ]);
     // Long: gossip has forgotten the other half, and only Serf remembers it.
     await Promise.all([
-      forgets(folkmoot1, ['go-2', 'our-2']),
-      forgets(folkmoot2, ['go-1', 'our-1']),
+      forgets(folkmoot1, ['go-2', 'moot-2']),
+      forgets(folkmoot2, ['go-1', 'moot-1']),
     ]);
 
     await network.heal([h1, h3]);

@@ -20,7 +20,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
       await startGoAgent({ peer, name: 'go-2', profile: 'wan', join: [go1.address] }),
     );
     const folkmootNodes = await Promise.all(
-      ['our-1', 'our-2', 'our-3'].map(async (name) =>
+      ['moot-1', 'moot-2', 'moot-3'].map(async (name) =>
         crew.add(await startHostedNode({ name, profile })),
       ),
     );
@@ -39,7 +39,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
 
     await folkmootNodes[2]?.host.kill();
     for (const go of [go1, go2]) {
-      await waitFor(() => go.log.includes('EventMemberFailed: our-3'));
+      await waitFor(() => go.log.includes('EventMemberFailed: moot-3'));
       expect(go.log).not.toContain('suspect timeout reached');
     }
   });

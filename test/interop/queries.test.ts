@@ -48,7 +48,7 @@ async function startAnswering(crew: Crew, peer: Peer) {
   return cluster;
 }
 
-const everybody = ['go-1', 'go-2', 'our-1', 'our-2'];
+const everybody = ['go-1', 'go-2', 'moot-1', 'moot-2'];
 
 describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) => {
   it('of a Go agent are acknowledged and answered by Folkmoot, according to their filters', async () => {
@@ -58,17 +58,17 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
     expect(
       await Promise.all([
         ask(go2, 'shout', 'hey'),
-        ask(go1, '-node=our-1', '-node=go-2', 'shout', 'hey'),
+        ask(go1, '-node=moot-1', '-node=go-2', 'shout', 'hey'),
         ask(go1, '-tag', 'role=^o.r$', '-no-ack', 'shout', 'hey'),
         ask(go1, '-tag', 'role=x', 'shout', 'hey'),
       ]),
     ).toEqual([
       {
         Acks: everybody,
-        Responses: { 'go-1': 'HEY\n', 'our-1': 'HEY, go-2', 'our-2': 'HEY, go-2' },
+        Responses: { 'go-1': 'HEY\n', 'moot-1': 'HEY, go-2', 'moot-2': 'HEY, go-2' },
       },
-      { Acks: ['go-2', 'our-1'], Responses: { 'our-1': 'HEY, go-1' } },
-      { Acks: null, Responses: { 'our-1': 'HEY, go-1', 'our-2': 'HEY, go-1' } },
+      { Acks: ['go-2', 'moot-1'], Responses: { 'moot-1': 'HEY, go-1' } },
+      { Acks: null, Responses: { 'moot-1': 'HEY, go-1', 'moot-2': 'HEY, go-1' } },
       { Acks: null, Responses: {} },
     ]);
   });
@@ -78,7 +78,7 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
     const { agents, folkmootNodes } = await startAnswering(crew, peer);
     expect(await ask(agents[0], '-relay-factor=3', 'shout', 'hey')).toEqual({
       Acks: everybody,
-      Responses: { 'go-1': 'HEY\n', 'our-1': 'HEY, go-1', 'our-2': 'HEY, go-1' },
+      Responses: { 'go-1': 'HEY\n', 'moot-1': 'HEY, go-1', 'moot-2': 'HEY, go-1' },
     });
     for (const node of folkmootNodes)
       expect((await node.stats()).drops).not.toHaveProperty('malformed');
@@ -91,14 +91,14 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
     const all = folkmoot1.query(shout, 'hey', { requestAck: true, timeoutMs: 5_000 });
     expect(await gather(all)).toEqual({
       'go-1': 'HEY\n',
-      'our-1': 'HEY, our-1',
-      'our-2': 'HEY, our-1',
+      'moot-1': 'HEY, moot-1',
+      'moot-2': 'HEY, moot-1',
     });
     const { expected, acks, end } = await all.summary;
     expect([expected, acks].map((names) => names.toSorted())).toEqual([everybody, everybody]);
     expect(end).toBe('timeout'); // The second Go agent has no answer.
 
-    const filters = { tags: { role: '^g' }, nodes: ['go-1', 'our-1'] };
+    const filters = { tags: { role: '^g' }, nodes: ['go-1', 'moot-1'] };
     const some = folkmoot2.query(shout, 'hey', { ...filters, timeoutMs: 30_000 });
     expect(await gather(some)).toEqual({ 'go-1': 'HEY\n' });
     expect(await some.summary).toMatchObject({ expected: ['go-1'], acks: [], end: 'answered' });
@@ -109,7 +109,7 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
     const { folkmootNodes } = await startAnswering(crew, peer);
     const options = { relayFactor: 3, requestAck: true, timeoutMs: 5_000 };
     const query = folkmootNodes[0].query(shout, 'hey', options);
-    expect(Object.keys(await gather(query)).toSorted()).toEqual(['go-1', 'our-1', 'our-2']);
+    expect(Object.keys(await gather(query)).toSorted()).toEqual(['go-1', 'moot-1', 'moot-2']);
     const { acks, duplicates } = await query.summary;
     expect(acks.toSorted()).toEqual(everybody);
     // Two acks and answers that were relayed at least: the query ran until its time was up.

@@ -53,7 +53,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     await watch.stop();
     await expectOutputs(
       folkmootNodes[1],
-      everything.find(({ node }) => node === 'our-1'),
+      everything.find(({ node }) => node === 'moot-1'),
     );
 
     expect(everything.length).toBeGreaterThan(folkmootNodes.length * 5);
@@ -90,14 +90,14 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
         deadlineMs: 60_000,
       });
       expect(resolvable, `resolved at ${folkmoot.name} in the turn of the news`).toEqual([]);
-      expect(nodesOf(await folkmoot.resolve('api'))).toEqual(['our-1', 'our-2']);
-      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['our-1', 'our-2']);
+      expect(nodesOf(await folkmoot.resolve('api'))).toEqual(['moot-1', 'moot-2']);
+      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['moot-1', 'moot-2']);
     }
     await allSeeStatus([...agents, ...others], victim.name, 'failed', 60_000);
 
     // It comes back as a new life, with no memory and one service less.
     const { name, port } = victim;
-    const returned = crew.add(await startRegistryMember({ name, port, tags: { role: 'our' } }));
+    const returned = crew.add(await startRegistryMember({ name, port, tags: { role: 'moot' } }));
     await returned.join(agents[0].address);
     await returned.open();
     await returned.register({ service: 'api', port: 8081 });
@@ -106,11 +106,11 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     await allSee([...agents, ...others], aliveView([...agents, ...others, returned]), 60_000);
     for (const folkmoot of others) {
       expect((await folkmoot.resolve('api')).map(({ node, port: at }) => `${node} ${at}`)).toEqual([
-        'our-1 8080',
-        'our-2 8080',
-        'our-3 8081',
+        'moot-1 8080',
+        'moot-2 8080',
+        'moot-3 8081',
       ]);
-      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['our-1', 'our-2']);
+      expect(nodesOf(await folkmoot.resolve('old'))).toEqual(['moot-1', 'moot-2']);
     }
     // Go agents say that they could not reach it, if they tried just then. They say nothing else.
     for (const agent of agents) {
@@ -124,7 +124,9 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   it('are members without a single update, if they are opened before they join', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
-    const folkmoot = crew.add(await startRegistryMember({ name: 'our-1', tags: { role: 'our' } }));
+    const folkmoot = crew.add(
+      await startRegistryMember({ name: 'moot-1', tags: { role: 'moot' } }),
+    );
     await folkmoot.open();
     await folkmoot.register({ service: 'api', port: 8080 });
     await folkmoot.join(agent.address);
@@ -134,7 +136,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     await folkmoot.kill();
     await allSeeStatus([agent], folkmoot.name, 'failed', 60_000);
     const lines = agent.log.split('\n');
-    expect(lines.some((line) => line.includes('EventMemberJoin: our-1'))).toBe(true);
+    expect(lines.some((line) => line.includes('EventMemberJoin: moot-1'))).toBe(true);
     expect(updatesIn(lines)).toEqual([]);
   });
 
@@ -180,16 +182,16 @@ async function startCluster(crew: Crew, peer: Peer, encrypt?: string): Promise<C
       await startGoAgent({ peer, name, profile: 'lan', tags: { role: 'go' }, join, ...key }),
     );
   const startFolkmoot = async (name: string, join: string): Promise<RegistryMember> => {
-    const folkmoot = crew.add(await startRegistryMember({ name, tags: { role: 'our' }, ...key }));
+    const folkmoot = crew.add(await startRegistryMember({ name, tags: { role: 'moot' }, ...key }));
     await folkmoot.join(join);
     return folkmoot;
   };
   const go1 = await startGo('go-1', []);
-  const folkmoot1 = await startFolkmoot('our-1', go1.address);
+  const folkmoot1 = await startFolkmoot('moot-1', go1.address);
   const go2 = await startGo('go-2', [folkmoot1.address]);
-  const folkmoot2 = await startFolkmoot('our-2', go2.address);
+  const folkmoot2 = await startFolkmoot('moot-2', go2.address);
   const go3 = await startGo('go-3', [folkmoot2.address]);
-  const folkmoot3 = await startFolkmoot('our-3', go3.address);
+  const folkmoot3 = await startFolkmoot('moot-3', go3.address);
   const everybody = [go1, go2, go3, folkmoot1, folkmoot2, folkmoot3];
   await allSee(everybody, aliveView(everybody), 90_000);
   return { agents: [go1, go2, go3], folkmootNodes: [folkmoot1, folkmoot2, folkmoot3] };

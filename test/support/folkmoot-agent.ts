@@ -79,7 +79,7 @@ export class FolkmootAgent implements Observer, AsyncDisposable {
   constructor(options: FolkmootAgentOptions, { port, rpcPort, home }: Place) {
     this.#options = options;
     this.#home = home;
-    this.name = options.name ?? `ours-${port}`;
+    this.name = options.name ?? `moot-${port}`;
     this.port = port;
     this.address = `127.0.0.1:${port}`;
     this.rpcAddress = `127.0.0.1:${rpcPort}`;

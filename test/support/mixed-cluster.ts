@@ -32,7 +32,7 @@ export interface MixedCluster {
 }
 
 /**
- * Two of each (`go-1`, `go-2` with role go, `our-1`, `our-2` with role `our`), all of whom see each other.
+ * Two of each (`go-1`, `go-2` with role go, `moot-1`, `moot-2` with role `moot`), all of whom see each other.
  * With the lan profile: the local one sends news twice only, so that of four nodes one misses every
  * tenth message, which for a query is not made up for.
  */
@@ -42,10 +42,10 @@ export async function startMixedCluster(
 ): Promise<MixedCluster> {
   const { handlers = [], ...common } = options;
   const go1 = await startGoHearer(crew, 'go-1', { ...common, handlers });
-  const folkmoot1 = await startFolkmootHearer(crew, 'our-1', common);
+  const folkmoot1 = await startFolkmootHearer(crew, 'moot-1', common);
   await folkmoot1.node.join([go1.agent.address]);
   const go2 = await startGoHearer(crew, 'go-2', { ...common, join: [at(folkmoot1.node)] });
-  const folkmoot2 = await startFolkmootHearer(crew, 'our-2', common);
+  const folkmoot2 = await startFolkmootHearer(crew, 'moot-2', common);
   await folkmoot2.node.join([go2.agent.address]);
   const everybody = [go1.agent, go2.agent, ...observers(folkmoot1.node, folkmoot2.node)];
   await allSee(everybody, aliveView(everybody), 60_000);
@@ -84,7 +84,7 @@ export async function startFolkmootHearer(
   name: string,
   { encrypt, node: options = {} }: Pick<MixedClusterOptions, 'encrypt' | 'node'>,
 ): Promise<Hearer & { readonly node: FolkmootNode }> {
-  const own = { profile: 'lan', tags: { role: 'our' }, encryptKey: encrypt, ...options } as const;
+  const own = { profile: 'lan', tags: { role: 'moot' }, encryptKey: encrypt, ...options } as const;
   const node = crew.add(await embed(name, own));
   const lines: string[] = [];
   node.event$.subscribe((event) => {

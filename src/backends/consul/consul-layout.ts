@@ -184,16 +184,16 @@ export function fromConsul(instance: ConsulInstance): Entry {
   const owner = own.get('node');
   const epoch = Number(own.get('epoch'));
   const id = owner === undefined ? undefined : idIn(Service.ID, owner);
-  const isOurs = owner !== undefined && id !== undefined && epoch > 0;
+  const isFolkmoot = owner !== undefined && id !== undefined && epoch > 0;
   const signs = new Set(['serfHealth', aliveCheckId(Service.ID)]);
   const verdicts = all.filter(({ CheckID }) => !signs.has(CheckID) && !isMaintenance(CheckID));
-  const checks = named(verdicts, isOurs ? Service.ID : undefined);
+  const checks = named(verdicts, isFolkmoot ? Service.ID : undefined);
   const { Passing = 1, Warning = 1 } = Service.Weights ?? {};
   return {
-    node: isOurs ? owner : Node.Node,
+    node: isFolkmoot ? owner : Node.Node,
     record: withNodeHealth({
       service: Service.Service,
-      id: isOurs ? id : Service.ID,
+      id: isFolkmoot ? id : Service.ID,
       address: Service.Address === '' ? Node.Address : Service.Address,
       port: portOf(Service),
       tags: Service.Tags ?? [],
@@ -207,10 +207,10 @@ export function fromConsul(instance: ConsulInstance): Entry {
         taggedAddresses: givenAddresses(Service),
         enableTagOverride: Service.EnableTagOverride,
         restartGraceMs: Number(own.get('restart-grace')),
-        ...reasonsOf(all, isOurs),
+        ...reasonsOf(all, isFolkmoot),
       } satisfies Record<LaterField, unknown>),
     }),
-    epoch: isOurs ? epoch : 0,
+    epoch: isFolkmoot ? epoch : 0,
     version: Math.max(Service.ModifyIndex, ...all.map(({ ModifyIndex }) => ModifyIndex)),
     isAlive: !all.some(
       ({ CheckID, Status }) => signs.has(CheckID) && statusOf(Status) === 'critical',
@@ -244,14 +244,14 @@ type Reasons = Record<'maintenanceReason' | 'nodeMaintenanceReason', unknown>;
  * Reads the maintenance reasons from the `Notes` field of Consul's maintenance checks. If Folkmoot wrote the check, the
  * field holds the service's mode, followed by the reasons. If other software wrote it, the whole field is the reason.
  */
-function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): Reasons {
+function reasonsOf(checks: readonly ConsulCheck[], isFolkmoot: boolean): Reasons {
   const reasons = checks
     .filter(({ CheckID }) => isMaintenance(CheckID))
     .map(({ CheckID, Notes }): object => {
       if (CheckID === '_node_maintenance') return { nodeMaintenanceReason: Notes };
       const { text, details } = readNotes(Notes);
       if (Object.keys(details).length > 0 || text === 'draining') return details;
-      return { maintenanceReason: isOurs && text === 'maintenance' ? '' : text };
+      return { maintenanceReason: isFolkmoot && text === 'maintenance' ? '' : text };
     });
   return Object.assign({}, ...reasons) as Reasons;
 }

@@ -103,13 +103,13 @@ export class CatalogueDigests {
     const peer = peers.at(from);
     const owed: OwnerDelta[] = [];
     const announced: OwnerHead[] = [];
-    for (const theirs of heads) {
-      const ours = catalogue.head(theirs.owner);
-      if (ours === undefined) continue;
-      if (isAhead(theirs, ours)) this.#pulls.want(theirs, peer);
-      else if (!isReply && isAhead(ours, theirs) && ours.version > 0) {
-        const delta = catalogue.sendableSince(theirs.owner, theirs);
-        if (delta === undefined) announced.push(ours);
+    for (const remote of heads) {
+      const local = catalogue.head(remote.owner);
+      if (local === undefined) continue;
+      if (isAhead(remote, local)) this.#pulls.want(remote, peer);
+      else if (!isReply && isAhead(local, remote) && local.version > 0) {
+        const delta = catalogue.sendableSince(remote.owner, remote);
+        if (delta === undefined) announced.push(local);
         else owed.push(delta);
       }
     }

@@ -29,10 +29,10 @@ export function answerToPull(
   const deltas = owedDeltas(state, pull);
   if (!pull.isComplete) return { kind: 'catalogue-deltas', deltas };
   const sent = new Set(deltas.map(({ owner }) => owner));
-  const isSure = (theirs: OwnerHead): boolean => {
-    const ours = state.catalogue.head(theirs.owner);
-    if (ours === undefined || ours.epoch < theirs.epoch || !isKnown(ours.owner)) return false;
-    return ours.version === 0 || sent.has(ours.owner) || !isAhead(ours, theirs);
+  const isSure = (remote: OwnerHead): boolean => {
+    const local = state.catalogue.head(remote.owner);
+    if (local === undefined || local.epoch < remote.epoch || !isKnown(local.owner)) return false;
+    return local.version === 0 || sent.has(local.owner) || !isAhead(local, remote);
   };
   const unsure = pull.heads.filter((head) => !isSure(head)).map(({ owner }) => owner);
   return { kind: 'catalogue-deltas', deltas, unsure };

@@ -36,8 +36,8 @@ export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
 /** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
 export function lifetimesOf(registry: unknown): readonly Lifetime[] {
-  const isOurs = typeof registry === 'object' && registry !== null && lifetimes in registry;
-  return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
+  const isFolkmoot = typeof registry === 'object' && registry !== null && lifetimes in registry;
+  return isFolkmoot ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
 /** Returns a registry's `Lifetime`. With two backends, returns the `Lifetime` of the backend used for reading. */

@@ -64,8 +64,8 @@ export class ServiceFinder {
     const name = text.toLowerCase();
     const known = this.#instances.get(name);
     if (known !== undefined) return known;
-    const isOurs = name.endsWith(`.${this.#service}`);
-    if (!isOurs || this.#instances.size >= this.#namesMax) return undefined;
+    const isOfService = name.endsWith(`.${this.#service}`);
+    if (!isOfService || this.#instances.size >= this.#namesMax) return undefined;
     const instance: Instance = {
       name,
       host: undefined,

@@ -92,7 +92,7 @@ describe('a script', () => {
   it('that fails or is missing is logged as an error, and the next script runs', async () => {
     await using on = await stage([
       'exit 3',
-      'no-such-script-of-ours',
+      'no-such-script-anywhere',
       'kill -9 $$',
       'echo ran >>$OUT',
     ]);
@@ -100,7 +100,7 @@ describe('a script', () => {
     await expectWritten(on, 'ran\n');
     expect(on.log.lines.filter((line) => line.startsWith('error'))).toEqual([
       "error Error invoking script 'exit 3': exit status 3",
-      "error Error invoking script 'no-such-script-of-ours': exit status 127",
+      "error Error invoking script 'no-such-script-anywhere': exit status 127",
       "error Error invoking script 'kill -9 $$': signal: SIGKILL",
     ]);
   });

@@ -67,7 +67,7 @@ describe('the delegates merge and alive', () => {
   });
 
   it.each([
-    ['a reason', () => ({ accept: false, reason: 'not ours' }), 'not ours'],
+    ['a reason', () => ({ accept: false, reason: 'not welcome' }), 'not welcome'],
     ['false', () => false, 'refused by a delegate'],
     ['a promise of false', async () => false, 'refused by a delegate'],
     ['nothing, which is no verdict', () => undefined, 'refused by a delegate'],

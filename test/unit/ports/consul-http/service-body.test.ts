@@ -137,7 +137,7 @@ describe('a registration', () => {
   it.each([
     [
       'with a byte-order mark and a comment',
-      Buffer.from('\uFEFF// ours\n{"Name":"web","Tags":["Köln"]}'),
+      Buffer.from('\uFEFF// note\n{"Name":"web","Tags":["Köln"]}'),
     ],
     ['as UTF-16', Buffer.from('\uFEFF{"Name":"web","Tags":["Köln"]}', 'utf16le')],
   ])('is read from a file that was saved %s', (_, body) => {
