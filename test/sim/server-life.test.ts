@@ -101,10 +101,34 @@ describe('a served server that closes before it has listened', () => {
   it('hands over once if the registry stops meanwhile, and that stop waits for it', () =>
     play(async (registry) => {
       const { steps, server } = await serve(registry);
-      server.close();
+      server.on('close', () => steps.push('event')).close();
       await sleep(1_000);
       await registry.stop();
-      expect(steps).toEqual(['handed over', 'aborted']);
+      expect(steps).toEqual(['event', 'handed over', 'aborted']);
+    }));
+
+  it('rejects `registered` without waiting for its hand-over', () =>
+    play(async (registry) => {
+      const { steps, server, served } = await serve(registry);
+      server.close();
+      await expect(served.registered).rejects.toMatchObject(closed);
+      expect(steps).toEqual([]);
+    }));
+
+  it('hands over once for all failed attempts, and is listed only afterwards', () =>
+    play(async (registry) => {
+      const predecessor = createServer().listen(80);
+      setTimeout(() => predecessor.close(), 1_000);
+      const { steps, server, served } = await serve(registry);
+      server.on('error', () => {
+        server.close();
+        setTimeout(() => server.listen(80), 300);
+      });
+      server.listen(80);
+      await registry.waitFor('web', { healthy: false });
+      expect(steps).toEqual(['handed over']);
+      await sleep(10_000);
+      expect([steps, await served.registered]).toEqual([['handed over'], served.registration]);
     }));
 
   it('hands nothing over if it listens again at once', () =>
@@ -113,6 +137,17 @@ describe('a served server that closes before it has listened', () => {
       server.close().listen(80);
       await sleep(10_000);
       expect([steps, registry.resolve('web').length]).toEqual([[], 1]);
+    }));
+
+  it('keeps its new `registered` through a further attempt to listen', () =>
+    play(async (registry) => {
+      const { server, served, close } = await serve(registry);
+      createServer().listen(80);
+      await close();
+      await once(server.listen(80), 'error');
+      const { registered } = served;
+      server.close().listen(81);
+      expect(await registered).toBe(served.registration);
     }));
 
   it('is listed if it listens later, and hands over again at its stop', () =>

@@ -53,11 +53,15 @@ function prepare(server: Server): NodeServer {
   if (protocolOf(server) !== 'other') traffic.interceptors.add(idleTimeoutInterceptor());
   traffic.interceptors.add(progressInterceptor(server));
   const close = server.close.bind(server);
+  let listens = 0;
+  /** The value of `listens` when the program last closed the server before it listened. */
+  let listensAtClose: number | undefined;
   const closer = new GracefulClose({
     traffics: () => [traffic],
-    stopAccepting: (onClosed) => traffic.sparingSessions(() => close(onClosed)),
+    // Closing a closed server would emit `close` for a second time.
+    stopAccepting: (onClosed) =>
+      listens === listensAtClose ? onClosed() : traffic.sparingSessions(() => close(onClosed)),
   });
-  let listens = 0;
   const listen = server.listen.bind(server) as (...args: unknown[]) => Server;
   server.listen = (...args: unknown[]) => {
     const result = listen(...args);
@@ -75,10 +79,11 @@ function prepare(server: Server): NodeServer {
     ) {
       // After `EADDRINUSE`, programs call `close` and then `listen` again. A drain would close the new listener.
       const listensBefore = listens;
+      listensAtClose = listens;
       const abandoned = (): ServedService[] => (listens === listensBefore ? services : []);
       for (const service of services) service.wasClosed = true;
       const finish = async (): Promise<void> => {
-        await Promise.all(abandoned().map((service) => service.handOver()));
+        await Promise.all(abandoned().map((service) => service.handOverUnlisted()));
         if (typeof callback === 'function') nextTick(callback);
         inNextTurn(() => {
           for (const service of abandoned()) if (service.awaitsListen) service.suspend();

@@ -69,6 +69,7 @@ export class ServedService implements Served, RunningServer {
   /** Whether the program has closed the server before it listened. */
   wasClosed = false;
   #registered = new Deferred<Registration>();
+  #isRejected = false;
   readonly #parts: ServedParts;
   #removals: readonly (() => void)[];
   #closing = new AbortController();
@@ -156,14 +157,6 @@ export class ServedService implements Served, RunningServer {
     return this.#draining;
   }
 
-  /** Runs the program's `handOver` once, however many calls stop the server. Never rejects. */
-  handOver(): Promise<void> {
-    const { signal } = this.#deadline;
-    const run = async (): Promise<unknown> => this.#parts.options.handOver?.(signal);
-    this.#handingOver ??= this.#quietly('hand-over', () => abortable(run(), signal));
-    return this.#handingOver;
-  }
-
   /** Deregisters the service. An error is logged instead of thrown. */
   async deregister(): Promise<void> {
     this.#deregistering ??= this.#quietly('deregister', async () => {
@@ -173,6 +166,14 @@ export class ServedService implements Served, RunningServer {
     });
     await this.#deregistering;
     this.forget();
+  }
+
+  /** A process can hold data before its server listens. Never rejects. */
+  async handOverUnlisted(): Promise<void> {
+    if (this.#parts.options.handOver === undefined) return;
+    // The program must learn of its failure even if `handOver` hangs.
+    this.#rejectAsClosed();
+    await this.#handOver();
   }
 
   /** Lets a program end that has closed its server before it listened, and seems to have given up. */
@@ -185,9 +186,9 @@ export class ServedService implements Served, RunningServer {
   /** Undoes `suspend`, because the program tries to listen again after all. */
   resume(): void {
     if (!this.awaitsListen) return;
-    this.#handingOver = undefined;
+    if (this.#isRejected) this.#registered = new Deferred();
+    this.#isRejected = false;
     if (!this.signal.aborted) return;
-    this.#registered = new Deferred();
     this.#closing = new AbortController();
     this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
   }
@@ -243,6 +244,7 @@ export class ServedService implements Served, RunningServer {
   #rejectAsClosed(): void {
     const message = 'The server was closed before it was registered.';
     this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
+    this.#isRejected = true;
   }
 
   /** Adds what the registry must know about the server. A mock registry gets the options as they are. */
@@ -254,6 +256,9 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #register(failures: number): Promise<void> {
+    // A server that listens again gets no requests while it still hands over.
+    if (this.#handingOver !== undefined) await this.#handingOver;
+    this.#handingOver = undefined;
     try {
       this.#registration = await this.#parts.register((input) => this.#marked(input));
       comeBackWhen(this.#registration, () => this.#isWell());
@@ -306,8 +311,16 @@ export class ServedService implements Served, RunningServer {
         await this.#quietly('drain', () => abortable(this.#awaitDistantCallers(), signal));
       await server.quiet(graceMsMax, signal);
     }
-    if (!signal.aborted) await this.handOver();
+    if (!signal.aborted) await this.#handOver();
     this.#closing.abort();
+  }
+
+  /** Runs the program's `handOver` once, however many calls close the server. */
+  #handOver(): Promise<void> {
+    const { signal } = this.#deadline;
+    const run = async (): Promise<unknown> => this.#parts.options.handOver?.(signal);
+    this.#handingOver ??= this.#quietly('hand-over', () => abortable(run(), signal));
+    return this.#handingOver;
   }
 
   /** A quiet server may still get requests that a distant caller has sent before gossip told it of the drain. */
