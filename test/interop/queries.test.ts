@@ -59,7 +59,7 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
       await Promise.all([
         ask(go2, 'shout', 'hey'),
         ask(go1, '-node=moot-1', '-node=go-2', 'shout', 'hey'),
-        ask(go1, '-tag', 'role=^o.r$', '-no-ack', 'shout', 'hey'),
+        ask(go1, '-tag', 'role=^m.ot$', '-no-ack', 'shout', 'hey'),
         ask(go1, '-tag', 'role=x', 'shout', 'hey'),
       ]),
     ).toEqual([
