@@ -95,9 +95,14 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.8.0',
+    rewritten: {
+      'test/integration/package/readme.test.ts': ['runs a machine'],
+      'test/sim/incompatible-upgrade.test.ts': ['old and new callers lose no call'],
+    },
     leftOut: {
       // The hash covers a run in which two neighbours end, and nobody checks the members that follow them.
       assertsWrongResult: ['has the hash that was recorded'],
     },
   },
+  { version: '0.9.0', leftOut: {} },
 ];
