@@ -91,11 +91,11 @@ describe('a served server that closes before it has listened', () => {
     return { steps, server, served, close };
   }
 
-  it('hands over before its callback, and before its signal is aborted', () =>
+  it('hands over, then calls its callback, and then aborts its signal', () =>
     play(async (registry) => {
       const { steps, served, close } = await serve(registry);
       await Promise.all([close(), once(served.signal, 'abort')]);
-      expect(steps).toEqual(['handed over', expect.any(String), expect.any(String)]);
+      expect(steps).toEqual(['handed over', 'closed', 'aborted']);
     }));
 
   it('hands over once if the registry stops meanwhile, and that stop waits for it', () =>
@@ -129,6 +129,20 @@ describe('a served server that closes before it has listened', () => {
       expect(steps).toEqual(['handed over']);
       await sleep(10_000);
       expect([steps, await served.registered]).toEqual([['handed over'], served.registration]);
+    }));
+
+  it('waits for a hanging hand-over only until a stop times out, and is not listed meanwhile', () =>
+    play(async (registry) => {
+      const server = createServer();
+      const served = await registry.serve('web', server, { handOver: () => new Promise(() => {}) });
+      await once(server.close(), 'close');
+      server.listen(80);
+      await sleep(40_000);
+      expect(registry.registrations.size).toBe(0);
+      await served.stop({ timeoutMs: 1_000 });
+      expect([server.listening, served.signal.aborted]).toEqual([false, true]);
+      await sleep(1_000);
+      expect(registry.registrations.size).toBe(0);
     }));
 
   it('hands nothing over if it listens again at once', () =>

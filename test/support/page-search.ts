@@ -35,7 +35,7 @@ export async function searchFor(page: Page, text: string): Promise<void> {
 
 /** Checks that a search for the whole text of a row finds that row, and that a search for other text hides it. */
 export async function expectEachRowFound(page: Page): Promise<void> {
-  // Otherwise a row could change between reading it and searching for it: a round trip, or a partition's reason.
+  // The page gets no answers meanwhile. Otherwise a row could change between reading it and searching for it.
   await page.evaluate('void (window.held = new Promise((resolve) => (window.release = resolve)))');
   const rows = await rowsOf(page);
   expect(rows).not.toEqual([]);

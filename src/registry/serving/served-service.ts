@@ -168,7 +168,7 @@ export class ServedService implements Served, RunningServer {
     this.forget();
   }
 
-  /** A process can hold data before its server listens. Never rejects. */
+  /** Runs `handOver` for a server that has never listened, because its process may hold data already. Never rejects. */
   async handOverUnlisted(): Promise<void> {
     if (this.#parts.options.handOver === undefined) return;
     // The program must learn of its failure even if `handOver` hangs.
@@ -256,7 +256,7 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #register(failures: number): Promise<void> {
-    // A server that listens again gets no requests while it still hands over.
+    // An earlier `close` may have started `handOver`. Callers must not find the server until that has ended.
     if (this.#handingOver !== undefined) await this.#handingOver;
     this.#handingOver = undefined;
     try {
