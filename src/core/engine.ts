@@ -21,6 +21,7 @@ import type { EngineStats, QueueSizes } from './engine-stats.ts';
 import { challengeReturned, reconnect, reconnectFailed } from './membership/failed-members.ts';
 import { GossipRounds } from './gossip/gossip-rounds.ts';
 import { GroupCheck } from './detection/group-check.ts';
+import { GroupReconnects } from './detection/group-reconnects.ts';
 import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './joining/join-batch.ts';
 import { Joins, unexpectedReply } from './joining/joins.ts';
@@ -67,7 +68,13 @@ export class Engine {
   readonly #recentDeaths = new RecentDeaths();
   readonly #verifications = new Verifications(this.#recentDeaths);
   readonly #deathChecks = new DeathChecks(this.#tethers, this.#recentDeaths);
-  readonly #groupCheck = new GroupCheck(this.#tethers, this.#deathChecks, this.#recentDeaths);
+  readonly #groupReconnects = new GroupReconnects();
+  readonly #groupCheck = new GroupCheck(
+    this.#tethers,
+    this.#deathChecks,
+    this.#recentDeaths,
+    this.#groupReconnects,
+  );
   readonly #nameContests = new NameContests(this.#deathChecks);
   readonly #queries: Queries;
   readonly #conflict = new NameVote();
@@ -301,6 +308,8 @@ export class Engine {
         return this.#tethers.review(ctx);
       case 'group-check':
         return this.#groupCheck.due(ctx);
+      case 'group-reconnect':
+        return this.#groupReconnects.due(ctx);
       case 'recent-deaths':
         return this.#recentDeaths.due(ctx);
       case 'name-contest':

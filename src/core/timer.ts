@@ -61,6 +61,8 @@ export type Timer =
   | { readonly kind: 'tethers' }
   /** Time for the next round of the check of a group that may have ended. */
   | { readonly kind: 'group-check' }
+  /** Time to ping one of the members that such a check has declared failed. */
+  | { readonly kind: 'group-reconnect' }
   /** Time to send the recent verdicts on dead processes to the other members. */
   | { readonly kind: 'recent-deaths' }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */

@@ -117,6 +117,26 @@ it.each([
   expect(new Set(failures.map(({ name }) => name))).toEqual(new Set(ended));
 });
 
+it.each([2_000, 15_000])(
+  'a rejection of %i ms that looks like the end of a group is forgotten within a second',
+  (cutMs) => {
+    const sim = createSimulation({ seed: 1 });
+    sim.startSettled(20);
+    sim.run(5_000);
+    const far = [...sim.nodes.keys()].toSorted();
+    const near = far.splice(0, 8);
+    sim.faults.link(near, far, { isBlocked: true, isRejected: true });
+    sim.faults.link(far, near, { isBlocked: true, isRejected: true });
+    for (const at of [0, 1, 6, 7]) sim.crash(near[at]!);
+    sim.run(cutMs);
+    sim.faults.clearLinks();
+    sim.run(1_000);
+    const live = sim.liveNodes;
+    const statuses = live.flatMap((node) => live.map(({ id }) => node.statusOf(id)));
+    expect(statuses).not.toContain('failed');
+  },
+);
+
 it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms on', (atMs) => {
   const sim = createSimulation({ seed: 1 });
   sim.startSettled(9);

@@ -18,6 +18,7 @@ import { isLive } from '../membership/census.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { refusalsWanted } from './death-checks.ts';
 import type { DeathChecks } from './death-checks.ts';
+import type { GroupReconnects } from './group-reconnects.ts';
 import { indirectPingFor, pingFor, pingOverTcp } from './prober.ts';
 import { groupMax, isLivePeer, sendToPeers } from './recent-deaths.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
@@ -44,14 +45,21 @@ export class GroupCheck {
   readonly #tethers: Tethers;
   readonly #deathChecks: DeathChecks;
   readonly #deaths: RecentDeaths;
+  readonly #reconnects: GroupReconnects;
   #check: Check | undefined;
   /** Whether another check must follow the running one. */
   #isOutdated = false;
 
-  constructor(tethers: Tethers, deathChecks: DeathChecks, deaths: RecentDeaths) {
+  constructor(
+    tethers: Tethers,
+    deathChecks: DeathChecks,
+    deaths: RecentDeaths,
+    reconnects: GroupReconnects,
+  ) {
     this.#tethers = tethers;
     this.#deathChecks = deathChecks;
     this.#deaths = deaths;
+    this.#reconnects = reconnects;
   }
 
   /** Called when a tether has closed in the way in which a kernel closes those of a dead process. */
@@ -145,6 +153,7 @@ export class GroupCheck {
       const { name: node, incarnation } = member;
       this.#deaths.witnessed(ctx, node);
       this.#deaths.declare(ctx, { kind: 'dead', incarnation, node, from }, cause);
+      this.#reconnects.add(ctx, node);
     }
   }
 }

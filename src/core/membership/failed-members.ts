@@ -57,6 +57,13 @@ export function reconnect(ctx: EngineScope): void {
   }
 }
 
+/** Reconnects to a failed member if it answers a datagram. */
+export function reconnectByPing(ctx: EngineScope, member: Member): void {
+  const [{ name }, to] = [member, addressOf(member)];
+  if (!isVacant(member, [...ctx.members.values()].filter(isLive))) return;
+  ping(ctx, member, () => startPushPull(ctx, to, { kind: 'reconnect', name, to }));
+}
+
 /** A member also counts as replaced once a node with another key has answered at its address. */
 export function reconnectFailed(
   ctx: EngineScope,
@@ -103,8 +110,12 @@ function shareOfFailed(ctx: EngineScope): readonly Member[] {
     .sort((a, b) => (b.goneSince ?? 0) - (a.goneSince ?? 0))
     .filter((_, rank) => rank % stride === start);
   const live = members.filter(isLive);
-  // A live member that has taken over the address would drop the ping, and a Serf agent would log a warning.
-  const isVacant = (member: Member): boolean => !live.some((other) => sameAddress(other, member));
-  const latest = share.splice(0, attemptsMax.latest).filter(isVacant);
-  return [...latest, ...sample(share, attemptsMax.earlier, ctx.random, isVacant)];
+  const isWanted = (member: Member): boolean => isVacant(member, live);
+  const latest = share.splice(0, attemptsMax.latest).filter(isWanted);
+  return [...latest, ...sample(share, attemptsMax.earlier, ctx.random, isWanted)];
+}
+
+/** A live member that has taken over the address would drop the ping, and a Serf agent would log a warning. */
+function isVacant(address: Address, live: readonly Member[]): boolean {
+  return !live.some((other) => sameAddress(other, address));
 }

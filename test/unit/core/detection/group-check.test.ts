@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
+import { searchMs } from '../../../../src/core/detection/group-reconnects.ts';
 import { groupMax, recentMs } from '../../../../src/core/detection/recent-deaths.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { Output } from '../../../../src/core/output.ts';
@@ -192,6 +193,44 @@ describe('a node whose tethers have ended', () => {
     const asked = askedAbout('d', scene);
     scene.node.hear('j', alive('d', 2), alive('k'));
     expect(askedAbout('d', scene.run(3_000))).toBe(asked);
+  });
+});
+
+describe('a node that has declared a group failed', () => {
+  const declared = () => new Scene({ gossipNodes: 0 }).end('bcde').hearOf('fg').run(3_000);
+  /** The members of the group's middle that get a ping in this time. */
+  const pinged = (scene: Scene, forMs: number): string[] => {
+    const before = scene.node.sentOf('ping').length;
+    const pings = scene.run(forMs).node.sentOf('ping').slice(before);
+    return pings.map(({ node }) => node).filter((name) => 'de'.includes(name));
+  };
+  const pushPulls = ({ node }: Scene) =>
+    node.exchanges().flatMap(({ to, request }) => (request.kind === 'push-pull' ? to.ip : []));
+
+  it('pings those in turn that nobody saw end, four times a second, and then gives up', () => {
+    const scene = declared();
+    expect(pinged(scene, 1_000).toSorted().join('')).toBe('ddee');
+    scene.run(searchMs);
+    expect(pinged(scene, 3_000)).toEqual([]);
+  });
+
+  it('exchanges its state with one of them only once it answers', () => {
+    const scene = declared();
+    expect(pushPulls(scene)).not.toContain(addressOf('e').ip);
+    expect(pushPulls(scene.set('e', 'well').run(600))).toContain(addressOf('e').ip);
+  });
+
+  it('pings neither one that has been removed, nor an address that a live member has taken over', () => {
+    const scene = declared();
+    scene.node.hearSerf('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
+    scene.node.hear('j', { ...alive('e'), node: 'k' });
+    expect(pinged(scene, 2_000)).toEqual([]);
+  });
+
+  it('pings none of them after it has left', () => {
+    const scene = declared();
+    scene.node.command({ kind: 'leave' });
+    expect(pinged(scene, 2_000)).toEqual([]);
   });
 });
 
