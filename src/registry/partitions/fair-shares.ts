@@ -25,12 +25,13 @@ export function fairShares<T extends Sharer>(
   count: number,
   copies: number,
 ): ReadonlyMap<T, number> {
-  const zones = groups(sharers, 'zone').map((zone) => groups(zone, 'node'));
+  const byZone = groups(sharers, 'zone');
+  const zones = byZone.map((zone) => groups(zone, 'node'));
   const spare = Math.max(0, copies - zones.length);
   const ofZones = divide(
     count * copies,
-    zones.map((nodes) => ({
-      weight: weightOf(nodes.flat()),
+    zones.map((nodes, zone) => ({
+      weight: weightOf(byZone[zone] as readonly T[]),
       min: zones.length <= copies ? count : 0,
       max: count * Math.min(1 + spare, nodes.length),
     })),
@@ -53,7 +54,9 @@ function divide(total: number, parts: readonly Bounded[]): readonly number[] {
   let [low, high] = [0, total];
   for (let step = 0; step < 60; step += 1) {
     const middle = (low + high) / 2;
-    if (parts.reduce((sum, part) => sum + shareAt(middle, part), 0) < total) low = middle;
+    let sum = 0;
+    for (const part of parts) sum += shareAt(middle, part);
+    if (sum < total) low = middle;
     else high = middle;
   }
   return parts.map((part) => shareAt(high, part));
@@ -62,8 +65,8 @@ function divide(total: number, parts: readonly Bounded[]): readonly number[] {
 function groups<T extends Sharer>(sharers: readonly T[], by: 'node' | 'zone'): readonly T[][] {
   const found: T[][] = [];
   for (const sharer of sharers) (found[sharer[by]] ??= []).push(sharer);
-  // The array has a hole for each number that does not occur. `flat(0)` removes the holes.
-  return found.flat(0);
+  // The array has a hole for each number that does not occur, which `filter` skips.
+  return found.filter(() => true);
 }
 
 function weightOf(sharers: readonly Sharer[]): number {

@@ -35,12 +35,16 @@ interface Wanted {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
+/** Calls that return at once would follow each other without a turn of the event loop. So it gets one after this many. */
+export const jobsPerTurnMax = 256;
+
 export class JobQueue {
   readonly #options: JobQueueOptions;
   readonly #wanted = new Map<number, Wanted>();
   readonly #running = new Map<number, AbortController>();
   readonly #hanging = new Map<number, Job>();
   readonly #lanes = new Map<Job, { readonly due: Set<number>; running: number }>();
+  #startedSincePause = 0;
 
   constructor(options: JobQueueOptions) {
     this.#options = options;
@@ -83,6 +87,7 @@ export class JobQueue {
       for (const partition of lane.due) {
         if (lane.running >= this.#options.concurrency) break;
         if (this.#running.has(partition)) continue;
+        if (!this.#mayStart()) return;
         lane.due.delete(partition);
         void this.#run(partition, this.#wanted.get(partition) as Wanted); // Never rejects.
       }
@@ -92,6 +97,16 @@ export class JobQueue {
   /** Aborts and forgets all jobs. */
   clear(): void {
     for (const partition of this.#wanted.keys()) this.want(partition, undefined);
+  }
+
+  #mayStart(): boolean {
+    if (this.#startedSincePause === jobsPerTurnMax) return false;
+    if (++this.#startedSincePause < jobsPerTurnMax) return true;
+    this.#options.clock.after(0, () => {
+      this.#startedSincePause = 0;
+      this.startDue();
+    });
+    return true;
   }
 
   #enqueue(partition: number, wanted: Wanted, delayMs: number): void {

@@ -13,6 +13,7 @@ import { byNodeAndId } from '../view/instance-list.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';
 import { fairShares } from './fair-shares.ts';
 import type { Sharer } from './fair-shares.ts';
+import { Shuffle } from './shuffle.ts';
 
 /** What placement needs to know of an instance. `node` and `id` are the instance's identity. */
 export interface Candidate {
@@ -32,8 +33,11 @@ export interface Layout {
 const slackShare = 0.15;
 const slackMin = 3;
 
-/** Maximum number of partitions that an instance skips at once. More would mostly be looked at in vain. */
-const skipsMax = 64;
+/** How many partitions an instance skips at once, at most. More would mostly be looked at in vain. */
+const skips = { max: 64, perShare: 4 } as const;
+
+/** About so many partitions are drawn for each one that an instance takes. */
+const drawsPerShare = 24;
 
 /** Returns the owners of each partition. An instance of weight 0 owns nothing. */
 export function place<T extends Candidate>(
@@ -106,9 +110,7 @@ class Taker<T extends Candidate> {
   time = Infinity;
   readonly #loadMax: number;
   readonly #seed: number;
-  /** The state of a lazy Fisher–Yates shuffle. An entry is a partition plus 1, or 0 if it is still in its place. */
-  readonly #order: Uint16Array;
-  #rank = -1;
+  readonly #order: Shuffle;
 
   constructor(sharer: Numbered<T>, share: number, bound: number, count: number) {
     const { node, id } = sharer.candidate;
@@ -116,7 +118,7 @@ class Taker<T extends Candidate> {
     this.node = sharer.node;
     this.zone = sharer.zone;
     this.share = share;
-    this.#order = new Uint16Array(count);
+    this.#order = new Shuffle(count, drawsPerShare * share);
     this.#seed = Math.floor(rendezvousHash([node, id]) * 2 ** 32) | 0;
     // Each instance rounds its bound at another point. Otherwise one more server could lower all bounds at once.
     this.#loadMax = Math.floor(bound - this.#random(-1));
@@ -128,8 +130,12 @@ class Taker<T extends Candidate> {
   advance(table: Table<T>): boolean {
     if (this.load >= this.#loadMax) return false;
     // A partition that refuses an instance now always will. Skipping it spares the heap, and changes no result.
-    for (let skips = 0; skips <= skipsMax; skips += 1) {
-      if (this.#rank + 1 === this.#order.length) return false;
+    for (
+      let left = Math.min(skips.max, Math.ceil(skips.perShare * this.share));
+      left >= 0;
+      left -= 1
+    ) {
+      if (this.#order.drawn === this.#order.count) return false;
       this.#draw();
       if (table.admits(this.partition, this)) break;
     }
@@ -138,16 +144,13 @@ class Taker<T extends Candidate> {
   }
 
   #draw(): void {
-    const order = this.#order;
-    const rank = (this.#rank += 1);
-    const drawn = rank + Math.floor(this.#random(2 * rank) * (order.length - rank));
-    this.partition = (order[drawn] || drawn + 1) - 1;
-    order[drawn] = order[rank] || rank + 1;
+    this.partition = this.#order.draw(this.#random(2 * this.#order.drawn));
   }
 
   /** The times are exponentially distributed, so an instance comes first in proportion to its share. */
   #schedule(): void {
-    const passed = (this.#rank + this.#random(2 * this.#rank + 1)) / this.#order.length;
+    const rank = this.#order.drawn - 1;
+    const passed = (rank + this.#random(2 * rank + 1)) / this.#order.count;
     this.time = -Math.log(1 - passed) / this.share;
   }
 
@@ -173,7 +176,7 @@ class Table<T extends Candidate> {
   readonly #spare: Uint8Array;
 
   constructor(count: number, copies: number, zones: number) {
-    this.#slots = Array.from({ length: count * copies });
+    this.#slots = Array<Taker<T>>(count * copies);
     this.#filled = new Uint8Array(count);
     this.missing = count * copies;
     this.#copies = copies;
@@ -183,8 +186,10 @@ class Table<T extends Candidate> {
   /** The owners of each partition. Call this when none is missing. */
   owners(): readonly (readonly T[])[] {
     const all = this.#slots.map((taker) => taker.candidate);
-    const copies = this.#copies;
-    return Array.from(this.#filled, (_, at) => all.slice(at * copies, (at + 1) * copies));
+    const owners: T[][] = [];
+    for (let at = 0; at < this.#filled.length; at += 1)
+      owners.push(all.slice(at * this.#copies, (at + 1) * this.#copies));
+    return owners;
   }
 
   admits(partition: number, { node, zone }: Taker<T>): boolean {

@@ -98,15 +98,21 @@ describe('placement', () => {
     }
   });
 
-  it('never changes, because nodes of different releases must agree on it', () => {
-    const all = servers(14, 3).map((server, at) => ({ ...server, weight: 1 + (at % 2) }));
-    const names = place(all, { count: 256, copies: 2 }).map((owners) =>
-      owners.map(({ node }) => node).sort(),
-    );
-    expect(
-      createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16),
-    ).toMatchInlineSnapshot(`"5aadaeed2ce70460"`);
-  });
+  it.each([
+    [14, 256, '5aadaeed2ce70460'],
+    [3_000, countMax, '8324c30cd8a7b9ef'],
+  ])(
+    'of %i instances never changes, because nodes of different releases must agree on it',
+    (length, count, hash) => {
+      const all = servers(length, 3).map((server, at) => ({ ...server, weight: 1 + (at % 2) }));
+      const names = place(all, { count, copies: 2 }).map((owners) =>
+        owners.map(({ node }) => node).sort(),
+      );
+      expect(createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16)).toBe(
+        hash,
+      );
+    },
+  );
 });
 
 describe('a claim', () => {
