@@ -4,12 +4,13 @@
  * connections, so a call without a deadline would wait for ever.
  */
 
-import { experimental, Metadata } from '@grpc/grpc-js';
+import { connectivityState, experimental, Metadata } from '@grpc/grpc-js';
 
 import { addressOf } from '../routing/address-of.ts';
 import { shuffle } from '../../model/random.ts';
 import { rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { nextTick } from '../../system/next-turn.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { Connections, endpointOf, queued } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
@@ -25,6 +26,9 @@ const typeName = 'folkmoot';
 
 /** Maximum number of endpoints for a balancer of grpc-js, which needs quadratic time for each update. */
 export const innerEndpointsMax = 1_024;
+
+/** The number that `pick_first` gets of a larger service. It uses one of them, but prepares a connection to each. */
+export const pickFirstEndpoints = 256;
 
 /**
  * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key starts with
@@ -85,6 +89,8 @@ class LossBalancer implements experimental.LoadBalancer {
   /** Selects this channel's part of a service that is too large for the inner balancer. */
   #subsetKey: string | undefined;
   #subset: readonly ServiceInstance[] | undefined;
+  /** Gives `pick_first` the latest list, which it needs only once it has lost its connection. */
+  #postponed: (() => unknown) | undefined;
 
   constructor(helper: experimental.ChannelControlHelper) {
     const childHelper = experimental.createChildChannelControlHelper(helper, {
@@ -97,6 +103,9 @@ class LossBalancer implements experimental.LoadBalancer {
       },
       updateState: (state, picker, error) => {
         this.#picker = picker;
+        // This must come before the picker is used, which makes `pick_first` connect.
+        if (this.#postponed && state !== connectivityState.READY)
+          nextTick(() => this.#postponed?.());
         this.#publish = () =>
           helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
         this.#publish();
@@ -127,12 +136,20 @@ class LossBalancer implements experimental.LoadBalancer {
       this.#connections.update(channel.byAddress, options, note);
       return true;
     }
-    const isTooLarge = endpoints.value.length > innerEndpointsMax;
-    const before = this.#subset;
-    const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel) : undefined);
-    if (subset?.every((instance, at) => instance === before?.[at])) return true;
-    const used = subset ? experimental.statusOrFromValue(subset.map(endpointOf)) : endpoints;
-    return this.#inner.updateAddressList(used, inner, options, note);
+    const isPickFirst = inner.getLoadBalancerName() === 'pick_first';
+    const size = isPickFirst ? pickFirstEndpoints : innerEndpointsMax;
+    const update = (): boolean => {
+      this.#postponed = undefined;
+      const isTooLarge = endpoints.value.length > innerEndpointsMax;
+      const before = this.#subset;
+      const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel, size) : undefined);
+      if (subset?.every((instance, at) => instance === before?.[at])) return true;
+      const used = subset ? experimental.statusOrFromValue(subset.map(endpointOf)) : endpoints;
+      return this.#inner.updateAddressList(used, inner, options, note);
+    };
+    if (!isPickFirst || this.#proposal(channel) === undefined) return update();
+    this.#postponed = update;
+    return true;
   }
 
   exitIdle(): void {
@@ -147,6 +164,8 @@ class LossBalancer implements experimental.LoadBalancer {
     this.#connections.destroy();
     this.#inner.destroy();
     this.#subset = undefined;
+    this.#postponed = undefined;
+    this.#picker = undefined;
   }
 
   getTypeName(): string {
@@ -205,23 +224,28 @@ class LossBalancer implements experimental.LoadBalancer {
   /** Asks the picker up to once for each instance, because a balancer of grpc-js does not list its connections. */
   #hasAlternative(channel: ChannelInstances): boolean {
     channel.updates.flush();
-    const args = { metadata: new Metadata(), extraPickInfo: {} };
     return channel.instances.some(() => {
-      const instance = channel.at(this.#picker?.pick(args).subchannel?.getAddress() ?? '');
+      const instance = this.#proposal(channel);
       return instance !== undefined && channel.balancer.isReachable(instance);
     });
   }
 
+  /** The listed instance to which the picker would send a call now. */
+  #proposal(channel: ChannelInstances): ServiceInstance | undefined {
+    const picked = this.#picker?.pick({ metadata: new Metadata(), extraPickInfo: {} });
+    return channel.at(picked?.subchannel?.getAddress() ?? '');
+  }
+
   /** Each channel has a subset of its own, so that all instances get calls. A change moves at most one endpoint. */
-  #subsetOf({ instances }: ChannelInstances): readonly ServiceInstance[] {
+  #subsetOf({ instances }: ChannelInstances, size: number): readonly ServiceInstance[] {
     if (this.#subsetKey === undefined) {
       this.#subsetKey = String(Math.random());
-      const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
+      const message = `A gRPC channel uses only ${size} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
       process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_GRPC_SUBSET' });
     }
     const hash = rendezvousHasher(this.#subsetKey);
     const hashes = new Float64Array(instances.map(({ node, id }) => hash([node, id])));
-    const limit = hashes.toSorted()[innerEndpointsMax] ?? Infinity;
+    const limit = hashes.toSorted()[size] ?? Infinity;
     return instances.filter((_, at) => (hashes[at] as number) < limit);
   }
 

@@ -4,7 +4,7 @@
 import type { Pool } from 'undici';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { innerEndpointsMax } from '../../../src/clients/grpc/balancer.ts';
+import { pickFirstEndpoints } from '../../../src/clients/grpc/balancer.ts';
 import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
@@ -92,15 +92,28 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
   const registry = largeRegistry();
   const a = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
   const b = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
-  expect(a.created).toHaveLength(innerEndpointsMax);
-  expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
-  const used = new Set(a.created);
-  const remove = async (isUsed: boolean): Promise<void> => {
-    registry.remove(registry.instances.find(({ node }) => used.has(node) === isUsed)?.port ?? 0);
+  expect(a.created).toHaveLength(pickFirstEndpoints);
+  expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(1.5 * pickFirstEndpoints);
+  const remove = async (address = ''): Promise<void> => {
+    registry.remove(Number(address.split(':')[1]));
+    await vi.runAllTimersAsync();
   };
-  await remove(false);
-  expect(a.created).toHaveLength(innerEndpointsMax);
-  await remove(true);
-  expect(new Set(a.created).size).toBe(innerEndpointsMax + 1);
+  const [used, unused] = a.created;
+  await remove(unused);
+  expect([a.created.length, await a.picked(1)]).toEqual([pickFirstEndpoints, new Set([used])]);
+  await remove(used);
+  expect(new Set(a.created).size).toBe(pickFirstEndpoints + 2);
+  expect(await a.picked(1)).toEqual(new Set([a.created[2]]));
   expect(warn).toHaveBeenCalledTimes(2);
+});
+
+it('a gRPC channel with pick_first connects again if its instance was the last, and returns', async () => {
+  const registry = new FakeRegistry();
+  registry.set([instanceAt({ port: 1 })]);
+  const { picked } = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
+  registry.set([]);
+  await vi.runAllTimersAsync();
+  registry.set([instanceAt({ port: 1 })]);
+  await vi.runAllTimersAsync();
+  expect(await picked(1)).toEqual(new Set(['127.0.0.1:1']));
 });

@@ -120,6 +120,18 @@ describe('a client of folkmoot:///log', () => {
     for (let at = 0; at < 20; at += 1) expect(await say(client, 'x')).toBe(first);
   });
 
+  it('with pick_first, turns to an instance that came later when its connection ends', async () => {
+    const [one, two] = [await start('one'), await start('two')];
+    const registry = new FakeRegistry();
+    registry.set([one.instance]);
+    const client = clientOf(registry, {}, 'log', { loadBalancer: 'pick_first' });
+    expect(await say(client, 'x')).toBe('one: x');
+    registry.set([two.instance, one.instance]);
+    expect(await say(client, 'x')).toBe('one: x');
+    one.kill();
+    await waitFor(async () => (await say(client, 'x')) === 'two: x');
+  });
+
   it('spreads calls over all instances when a service configuration names no balancer', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
