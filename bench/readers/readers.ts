@@ -53,7 +53,8 @@ const httpClients: Readers = {
   }),
   'undici with `rendezvousKey`': undici(byKey),
   '`node:http`': (registry) => {
-    const agent = new RegistryAgent(registry, { keepAlive: true });
+    // The connections stay open during a deploy and a loss, as those of undici and gRPC do.
+    const agent = new RegistryAgent(registry, { keepAlive: true, timeout: 120_000 });
     return {
       call: async () => once((await once(get(url, { agent }), 'response'))[0].resume(), 'end'),
       close: () => agent.destroy(),

@@ -15,7 +15,7 @@ export const readers: Scenario = {
   title: 'Reading a large service',
   about:
     'One real process is among simulated members, each of which offers one instance. The figures are the CPU time of its main thread.',
-  published: { cases: /^bursts/, repeats: 1 },
+  published: { cases: /^bursts/, repeats: 3 },
   kinds: ['embedded'],
   figures: Object.fromEntries([
     ...Object.keys(rows).flatMap((name) => [
@@ -99,7 +99,7 @@ function burstTable(measured: readonly Row[]): string[] {
   const names = Object.keys(burstReaders).filter((name) => msOf(name, 'join') > 0);
   if (names.length === 0) return [];
   return [
-    'The fleet grows to 3,000 members at once, a deploy replaces 50 of them in 3 s, and then a third is lost in 3 s. The reader makes no call meanwhile. The brackets give the ratio to a plain `watch`. A stall is the CPU time between two ticks of a 10 ms timer. In the join, gRPC opens a connection to every instance. In the deploy, `node:http` closes as many, because their idle timeout ends then.',
+    'The fleet grows to 3,000 members at once, a deploy replaces 50 of them in 3 s, and then a third is lost in 3 s. The reader makes no call meanwhile. The brackets give the ratio to a plain `watch`. A stall is the CPU time between two ticks of a 10 ms timer. In the join, gRPC opens a connection to every instance. The HTTP clients get theirs before the deploy, and keep them.',
     markdownOf([
       ['reader', ...bursts.map((burst) => `${burst}, ms`), 'longest stalls, ms'],
       ['---', '--:', '--:', '--:', '--:'],
