@@ -82,7 +82,7 @@ class Story {
     return this.#steps.map(({ entries, text }) => ({
       at: entries.at(-1)?.fact.at ?? 0,
       entries,
-      text,
+      text: text(),
     }));
   }
 

@@ -15,7 +15,8 @@ export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 /** One step of a member's history: a change and its consequences, with an English text that describes them. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
-  text: string;
+  /** Composed on demand, because a reader shows few of a burst's steps. */
+  text: () => string;
 }
 
 export interface NarratorOptions {
@@ -90,19 +91,23 @@ export class Narrator {
       return undefined;
     }
     narrated.entries.push(entry);
-    if (isMissed(fact)) narrated.text = missedText(this.status, this.#observer);
-    else narrated.text += consequenceText(fact, first);
+    const { text } = narrated;
+    narrated.text = isMissed(fact) ? this.#missed() : () => text() + consequenceText(fact, first);
     return { narrated, isNew: false };
   }
 
   #begin(entry: JournalEntry, before: Member | undefined) {
     const { fact } = entry;
-    const text = isMissed(fact)
-      ? missedText(this.status, this.#observer)
-      : sentenceOf(fact, this.#settingOf(fact, before));
+    const setting = this.#settingOf(fact, before);
+    const text = isMissed(fact) ? this.#missed() : () => sentenceOf(fact, setting);
     const narrated: NarratedFact = { entries: [entry], text };
     this.#open = narrated;
     return { narrated, isNew: true };
+  }
+
+  #missed(): () => string {
+    const { status } = this;
+    return () => missedText(status, this.#observer);
   }
 
   #settingOf(fact: Fact, before: Member | undefined): Setting {

@@ -36,8 +36,8 @@ export class Timeline {
     for (const member of journal.base.values()) this.#begin(member.name, member);
   }
 
-  /** The steps since the last call, oldest first. Changes without a visible effect are omitted. */
-  read(): readonly TimelineStep[] {
+  /** The latest `max` steps since the last call, oldest first. Changes without a visible effect are omitted. */
+  read(max = Infinity): readonly TimelineStep[] {
     const entries = this.#journal.since(this.#lastIndex);
     for (const { fact } of entries) this.#book.take(fact);
     const steps = new Map<NarratedFact, { readonly name: string; readonly status: KnownStatus }>();
@@ -48,21 +48,15 @@ export class Timeline {
       steps.set(narrated, { name, status: narrator.status });
       this.#lastIndex = entry.index;
     }
+    const latest: TimelineStep[] = [];
+    for (const [narrated, { name, status }] of [...steps].toReversed()) {
+      if (latest.length === max) break;
+      const { index, fact: first } = narrated.entries[0] as JournalEntry; // A step begins with an entry.
+      if (narrated.entries.some(({ fact }) => isNoteworthy(fact, first)))
+        latest.push({ index, at: first.at, name, status, text: narrated.text() });
+    }
     this.#dropPast(entries);
-    return [...steps].flatMap(
-      ([
-        {
-          entries: [first, ...others],
-          text,
-        },
-        { name, status },
-      ]) => {
-        if (first === undefined) return [];
-        const matters = [first, ...others].some(({ fact }) => isNoteworthy(fact, first.fact));
-        const { index, fact } = first;
-        return matters ? [{ index, at: fact.at, name, status, text }] : [];
-      },
-    );
+    return latest.toReversed();
   }
 
   /** Forgets the past. This clean-up limits memory use when a web page shows the timeline for months. */

@@ -26,7 +26,8 @@ export function ipFromBytes(bytes: Uint8Array): string | undefined {
 
 /** Converts a canonical IP address to bytes: 4 for IPv4, 16 for IPv6. */
 export function ipToBytes(ip: string): Uint8Array {
-  return Uint8Array.from(ipaddr.parse(ip).toByteArray());
+  // `ipaddr.parse` would parse it twice.
+  return new Uint8Array((ip.includes(':') ? ipaddr.IPv6 : ipaddr.IPv4).parse(ip).toByteArray());
 }
 
 /** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` if `text` is not an IP. */

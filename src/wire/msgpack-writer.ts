@@ -3,7 +3,7 @@
 import type { Bytes, Uint64 } from '../model/message.ts';
 import { limits } from './limits.ts';
 import { messageBytes } from './message-bytes.ts';
-import { textBytes, writeText } from './text.ts';
+import { shortTextMax, textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 /**
@@ -64,15 +64,13 @@ export class MsgpackWriter {
   /** Writes a string as the msgpack type `raw`. Older Serf versions drop messages that use the type `bin`. */
   text(text: string): void {
     const length = text.length;
+    if (length > shortTextMax) return this.#anyText(text);
     this.#reserve(rawHeaderBytesMax + length);
     const bytes = this.#bytes;
     const start = this.#position + this.#rawHeaderBytes(length);
     for (let at = 0; at < length; at += 1) {
       const unit = text.charCodeAt(at);
-      if (unit >= 0x80) {
-        this.#wideText(text);
-        return;
-      }
+      if (unit >= 0x80) return this.#anyText(text);
       bytes[start + at] = unit;
     }
     this.#rawHeader(length);
@@ -166,7 +164,7 @@ export class MsgpackWriter {
     else this.#put(tag16 + 1, length, 4);
   }
 
-  #wideText(text: string): void {
+  #anyText(text: string): void {
     const length = textBytes(text);
     this.#reserve(rawHeaderBytesMax + length);
     this.#rawHeader(length);

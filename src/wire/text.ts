@@ -8,6 +8,10 @@ const escapeFirst = 0xdc80;
 const escapeLast = 0xdcff;
 const replacement = 0xfffd;
 const empty = new Uint8Array(0);
+const encoder = new TextEncoder();
+
+/** Above this length, a call of Node's encoder is faster than a loop. */
+export const shortTextMax = 256;
 
 interface Slices {
   readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
@@ -39,6 +43,7 @@ export function encodeText(text: string): Uint8Array {
 
 /** The number of bytes that {@link writeText} will write. */
 export function textBytes(text: string): number {
+  if (isForNode(text)) return Buffer.byteLength(text);
   let length = 0;
   for (let at = 0; at < text.length; at += 1) {
     const unit = text.charCodeAt(at);
@@ -54,6 +59,7 @@ export function textBytes(text: string): number {
 
 /** Writes `text` into `bytes` at `start`, and returns the end index. {@link textBytes} gives the space needed. */
 export function writeText(text: string, bytes: Uint8Array, start: number): number {
+  if (isForNode(text)) return start + encoder.encodeInto(text, bytes.subarray(start)).written;
   let to = start;
   for (let at = 0; at < text.length; at += 1) {
     const unit = text.charCodeAt(at);
@@ -83,6 +89,11 @@ export function replaceInvalid(text: string): string {
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
     units.length === 2 ? units : '\ufffd',
   );
+}
+
+/** Whether Node's encoder should write a string. It would lose the bytes that lone surrogates stand for. */
+function isForNode(text: string): boolean {
+  return text.length > shortTextMax && !/\p{Surrogate}/u.test(text);
 }
 
 function isSurrogate(unit: number): boolean {

@@ -45,7 +45,7 @@ export class Picture {
   constructor(sources: PictureSources) {
     this.#sources = sources;
     this.#timeline = new Timeline(sources.node.journal, sources.node.name);
-    this.#latest = this.#timeline.read().slice(-latestMax);
+    this.#latest = this.#timeline.read(latestMax);
   }
 
   /** The number of instances that {@link changes} would read now for the status of partitions. */

@@ -40,6 +40,14 @@ it('the timeline lists the changes of all nodes in order, with the names of thei
   ]);
 });
 
+it('the timeline gives only the latest steps of a burst on request, and goes on after all of them', () => {
+  const journal = journalOf(['a', 'b', 'c'].flatMap((name) => arrival(name)));
+  const [timeline, whole] = [new Timeline(journal, 'me'), new Timeline(journal, 'me')];
+  expect(timeline.read(2)).toEqual(whole.read().slice(1));
+  journal.append(fact({ kind: 'node-suspected', name: 'a', incarnation: 1, from: 'b' }));
+  expect(timeline.read(2)).toEqual(whole.read());
+});
+
 it('the timeline names the tags that changed', () => {
   const previousTags = new Map([
     ['role', 'web'],

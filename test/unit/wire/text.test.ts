@@ -42,6 +42,13 @@ describe('the codec of text', () => {
     }
   });
 
+  it('writes long text, also with a few bytes that are not UTF-8', () => {
+    const long = 'nœud-日本\u{1f600}'.repeat(100);
+    const hex = Buffer.from(long).toString('hex');
+    expect(toHex(codec.encodeText(long))).toBe(hex);
+    expect(toHex(codec.encodeText(`${long}\udcff`))).toBe(`${hex}ff`);
+  });
+
   it('reads long invalid text in one piece', () => {
     const bytes = new Uint8Array(20_001).fill(0xff);
     bytes.set(fromHex('c3a9'), 10_000);

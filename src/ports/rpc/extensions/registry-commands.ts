@@ -17,6 +17,7 @@ import { isObject } from '../../../model/is-object.ts';
 import { nameKey } from '../../../model/service.ts';
 import { writtenChecks } from '../../../model/service-node-check.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
+import { withJsonText } from '../server/json-text.ts';
 import { maintain } from './maintenance-command.ts';
 import type { MaintenanceEntry } from './maintenance-command.ts';
 import { demandReady, onceReady } from './readiness.ts';
@@ -41,6 +42,9 @@ export interface InstancesAnswer {
 
 /** How long the command `folkmoot-changes` collects service changes before it sends one notification. */
 const gatherMs = 100;
+
+/** Each record of a watch repeats all instances. Their JSON never goes stale, because a changed one is a new object. */
+const instanceTexts = new WeakMap<ServiceInstance, string>();
 
 /** The response to a request that registers, updates or deregisters a service, or that reports a check result. */
 export interface RegisteredAnswer {
@@ -99,8 +103,19 @@ function watch(registry: Registry, body: BodyFields): Observable<WatchRecord> {
   const { service: _service, ...options } = body;
   const changes$ = registry.watch(textOf(body, 'service'), options);
   return onceReady(registry, changes$).pipe(
-    map(({ service, revision, instances }): WatchRecord => ({ service, revision, instances })),
+    map(({ service, revision, instances }) =>
+      withJsonText<WatchRecord>({ service, revision, instances }, () => {
+        const list = instances.map(instanceText).join(',');
+        return `{"service":${JSON.stringify(service)},"revision":${revision},"instances":[${list}]}`;
+      }),
+    ),
   );
+}
+
+function instanceText(instance: ServiceInstance): string {
+  let text = instanceTexts.get(instance);
+  if (text === undefined) instanceTexts.set(instance, (text = JSON.stringify(instance)));
+  return text;
 }
 
 function listInstances(registry: ServiceRegistry, { services }: BodyFields): InstancesAnswer {

@@ -78,7 +78,7 @@ function records$(
   let steps: readonly TimelineStep[] = [];
   const members$ = atOnceAndAfter(internalsOf(node).feed.members$).pipe(
     map((): TopMembers => {
-      steps = [...timeline.read().toReversed(), ...steps].slice(0, shownMax);
+      steps = [...timeline.read(shownMax).toReversed(), ...steps].slice(0, shownMax);
       return { ...membersOf(node), steps };
     }),
   );

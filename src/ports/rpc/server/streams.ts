@@ -15,6 +15,7 @@ import type { QueryRecord } from '../protocol.ts';
 import { errorText } from './error-text.ts';
 import { payloadOf } from './event-cache.ts';
 import type { EventCache } from './event-cache.ts';
+import { jsonTextOf } from './json-text.ts';
 
 type QueryEvent = Extract<AgentEvent, { kind: 'query' }>;
 
@@ -100,7 +101,7 @@ export class ClientStreams {
     const key = keyOf(seq);
     let lastBytes = 0;
     const send = (Type: string, value: unknown, isLast: boolean): void => {
-      const Json = JSON.stringify(value ?? null);
+      const Json = jsonTextOf(value);
       const record = encodeValue(extensionRecord, { Type, Json });
       lastBytes = record.length;
       this.#send(seq, record, isLast || isState);
