@@ -165,7 +165,6 @@ class LossBalancer implements experimental.LoadBalancer {
     this.#inner.destroy();
     this.#subset = undefined;
     this.#postponed = undefined;
-    this.#picker = undefined;
   }
 
   getTypeName(): string {

@@ -1,10 +1,11 @@
 /** Clients of a service with more than a thousand instances. The connections are counted, but not opened. */
 // @module-tag long
 
+import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { Pool } from 'undici';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { pickFirstEndpoints } from '../../../src/clients/grpc/balancer.ts';
+import { innerEndpointsMax, pickFirstEndpoints } from '../../../src/clients/grpc/balancer.ts';
 import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
@@ -107,13 +108,42 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
   expect(warn).toHaveBeenCalledTimes(2);
 });
 
-it('a gRPC channel with pick_first connects again if its instance was the last, and returns', async () => {
+it('a gRPC channel with pick_first calls nobody while its service is empty, and then connects again', async () => {
   const registry = new FakeRegistry();
   registry.set([instanceAt({ port: 1 })]);
   const { picked } = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
+  registry.add(instanceAt({ port: 2 }));
+  await vi.runAllTimersAsync();
   registry.set([]);
   await vi.runAllTimersAsync();
+  expect(await picked(1)).toEqual(new Set([undefined]));
   registry.set([instanceAt({ port: 1 })]);
   await vi.runAllTimersAsync();
   expect(await picked(1)).toEqual(new Set(['127.0.0.1:1']));
+});
+
+it('another load balancer hears of each change in its subset, and of no other', async () => {
+  vi.spyOn(process, 'emitWarning').mockImplementation(ignore);
+  const lists: number[][] = [];
+  const named = { getLoadBalancerName: () => 'recording' };
+  function Recording(helper: experimental.ChannelControlHelper) {
+    const updateAddressList = ({ value }: { value: { addresses: { port: number }[] }[] }) => {
+      const subchannel = helper.createSubchannel(value[0]!.addresses[0] as never, {});
+      lists.push(value.map(({ addresses }) => addresses[0]!.port));
+      helper.updateState(connectivityState.READY, { pick: () => ({ subchannel }) as never }, null);
+    };
+    return { updateAddressList, getTypeName: named.getLoadBalancerName };
+  }
+  const config = { createFromJson: () => named };
+  experimental.registerLoadBalancerType('recording', Recording as never, config as never);
+  const registry = largeRegistry();
+  await channelOf(registry.asRegistry(), { loadBalancer: 'recording' as never });
+  const [subset = []] = lists;
+  const outside = registry.instances.find(({ port }) => !subset.includes(port))!.port;
+  for (const port of [outside, subset[1]!]) {
+    registry.remove(port);
+    await vi.runAllTimersAsync();
+  }
+  expect(lists.map(({ length }) => length)).toEqual([innerEndpointsMax, innerEndpointsMax]);
+  expect(lists[1]).not.toContain(subset[1]);
 });
