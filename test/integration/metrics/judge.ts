@@ -24,7 +24,8 @@ export function judge(
   minutes: number,
   expected: Record<string, object[]>,
 ): string {
-  using folder = temporaryFolder();
+  // The stress runs import this file too, and their loader has no `using`.
+  const folder = temporaryFolder();
   const promql_expr_test = Object.entries(expected).map(([expr, exp_samples]) => {
     return { expr, eval_time: `${Math.floor(minutes) - 1}m`, exp_samples };
   });
@@ -39,5 +40,6 @@ export function judge(
   // With Go's default, promtool spends much of its time on collecting garbage.
   const env = { ...process.env, GOGC: '800' };
   const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8', env });
+  folder[Symbol.dispose]();
   return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
 }
