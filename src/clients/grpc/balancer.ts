@@ -89,6 +89,8 @@ class LossBalancer implements experimental.LoadBalancer {
   /** Selects this channel's part of a service that is too large for the inner balancer. */
   #subsetKey: string | undefined;
   #subset: readonly ServiceInstance[] | undefined;
+  /** The inner balancer's list. */
+  #given: experimental.Endpoint[] = [];
   /** Gives `pick_first` the latest list, which it needs only once it has lost its connection. */
   #postponed: (() => unknown) | undefined;
 
@@ -144,10 +146,11 @@ class LossBalancer implements experimental.LoadBalancer {
       const before = this.#subset;
       const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel, size) : undefined);
       if (subset?.every((instance, at) => instance === before?.[at])) return true;
-      const used = subset ? experimental.statusOrFromValue(subset.map(endpointOf)) : endpoints;
+      this.#given = subset?.map(endpointOf) ?? endpoints.value;
+      const used = experimental.statusOrFromValue(this.#given);
       return this.#inner.updateAddressList(used, inner, options, note);
     };
-    if (!isPickFirst || this.#proposal(channel) === undefined) return update();
+    if (!isPickFirst || !this.#hasSettled(channel)) return update();
     this.#postponed = update;
     return true;
   }
@@ -227,6 +230,16 @@ class LossBalancer implements experimental.LoadBalancer {
       const instance = this.#proposal(channel);
       return instance !== undefined && channel.balancer.isReachable(instance);
     });
+  }
+
+  /** `pick_first` also calls an instance that is missing from its list, but only until it has connected to another. */
+  #hasSettled(channel: ChannelInstances): boolean {
+    const picked = this.#proposal(channel);
+    if (picked === undefined) return false;
+    const address = addressOf(picked);
+    return this.#given.some(({ addresses }) =>
+      addresses.some((one) => experimental.subchannelAddressToString(one) === address),
+    );
   }
 
   /** The listed instance to which the picker would send a call now. */

@@ -132,6 +132,22 @@ describe('a client of folkmoot:///log', () => {
     await waitFor(async () => (await say(client, 'x')) === 'two: x');
   });
 
+  it('with pick_first, gives up its attempt at another instance when its own is listed again', async () => {
+    const [one, two] = [await start('one'), await start('two')];
+    const registry = new FakeRegistry();
+    registry.set([one.instance]);
+    const client = clientOf(registry, {}, 'log', { loadBalancer: 'pick_first' });
+    expect(await say(client, 'x')).toBe('one: x');
+    registry.set([two.instance]);
+    await Promise.resolve();
+    registry.set([one.instance]);
+    // By the time of this answer, the first client would have connected too.
+    const other = new FakeRegistry();
+    other.set([two.instance]);
+    expect(await say(clientOf(other), 'x')).toBe('two: x');
+    expect(await namesSaid(client, 10)).toEqual(new Set(['one']));
+  });
+
   it('spreads calls over all instances when a service configuration names no balancer', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
