@@ -1,6 +1,7 @@
 /** Runs at most one job for each partition, a limited number at a time. Retries failed jobs, and aborts obsolete ones. */
 
 import { backOffMs } from '../../model/back-off.ts';
+import { inNextTurn } from '../../system/next-turn.ts';
 import type { Clock } from '../clock.ts';
 
 export type Job = 'acquire' | 'sync' | 'hand-over' | 'release';
@@ -102,7 +103,7 @@ export class JobQueue {
   #mayStart(): boolean {
     if (this.#startedSincePause === jobsPerTurnMax) return false;
     if (++this.#startedSincePause < jobsPerTurnMax) return true;
-    this.#options.clock.after(0, () => {
+    inNextTurn(() => {
       this.#startedSincePause = 0;
       this.startDue();
     });

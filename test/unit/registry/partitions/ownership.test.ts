@@ -42,9 +42,13 @@ it('an owner lets the event loop turn between many calls that return at once', a
   const seen: number[] = [];
   let calls = 0;
   const acquire = (): void => {
-    if (calls++ === 0) time.after(0, () => seen.push(calls));
+    if (calls++ === 0) setImmediate(() => seen.push(calls));
   };
   await server.partitions.own({ id: 'log', startEmpty: 'always', acquire, release() {} });
+  await time.run(100);
+  // The remaining calls wait for no timer, which a test may have replaced.
+  for (let turn = 0; turn < 4; turn += 1) await new Promise(setImmediate);
+  assert.equal(calls, 1_000);
   await time.run(1_000);
   assert.deepEqual([seen, server.claim?.held.length], [[jobsPerTurnMax], 1_000]);
 });
