@@ -9,27 +9,37 @@ import type { DetectionScope, EngineScope } from '../scopes.ts';
 /** After so long a cut, SWIM would have declared the members failed too. */
 export const searchMs = 30_000;
 
-const pingEveryMs = 250;
+/** The pings slow down with a longer `reconnectIntervalMs` than the default. */
+const pings = { everyMsMin: 250, perReconnect: 120 } as const;
 
 export class GroupReconnects {
   /** When the search for each member ends. The first one is pinged next. */
   readonly #endsAt = new Map<string, number>();
+  #isArmed = false;
 
   add(ctx: DetectionScope, name: string): void {
-    if (this.#endsAt.size === 0) ctx.arm(pingEveryMs, { kind: 'group-reconnect' });
+    if (!this.#isArmed) this.#arm(ctx);
     this.#endsAt.set(name, ctx.now + searchMs);
   }
 
   /** Called by the timer. One member that answers is enough, because the push/pull with it names the others. */
   due(ctx: EngineScope): void {
+    this.#isArmed = false;
     for (const [name, endsAt] of this.#endsAt) {
       this.#endsAt.delete(name);
       const member = ctx.members.get(name);
-      if (ctx.now > endsAt || member?.memberState !== 'failed' || ctx.localState !== 'alive')
+      if (ctx.now >= endsAt || member?.memberState !== 'failed' || ctx.localState !== 'alive')
         continue;
       this.#endsAt.set(name, endsAt);
-      reconnectByPing(ctx, member);
-      return ctx.arm(pingEveryMs, { kind: 'group-reconnect' });
+      // A member that answers may still be refused by a delegate, so it gets one attempt.
+      reconnectByPing(ctx, member, () => this.#endsAt.delete(name));
+      return this.#arm(ctx);
     }
+  }
+
+  #arm(ctx: DetectionScope): void {
+    this.#isArmed = true;
+    const everyMs = ctx.options.reconnectIntervalMs / pings.perReconnect;
+    ctx.arm(Math.max(pings.everyMsMin, everyMs), { kind: 'group-reconnect' });
   }
 }

@@ -58,10 +58,13 @@ export function reconnect(ctx: EngineScope): void {
 }
 
 /** Reconnects to a failed member if it answers a datagram. */
-export function reconnectByPing(ctx: EngineScope, member: Member): void {
+export function reconnectByPing(ctx: EngineScope, member: Member, onAck: () => void): void {
   const [{ name }, to] = [member, addressOf(member)];
   if (!isVacant(member, [...ctx.members.values()].filter(isLive))) return;
-  ping(ctx, member, () => startPushPull(ctx, to, { kind: 'reconnect', name, to }));
+  ping(ctx, member, () => {
+    onAck();
+    startPushPull(ctx, to, { kind: 'reconnect', name, to });
+  });
 }
 
 /** A member also counts as replaced once a node with another key has answered at its address. */

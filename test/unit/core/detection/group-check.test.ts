@@ -197,7 +197,8 @@ describe('a node whose tethers have ended', () => {
 });
 
 describe('a node that has declared a group failed', () => {
-  const declared = () => new Scene({ gossipNodes: 0 }).end('bcde').hearOf('fg').run(3_000);
+  const declared = (options = {}) =>
+    new Scene({ gossipNodes: 0, ...options }).end('bcde').hearOf('fg').run(3_000);
   /** The members of the group's middle that get a ping in this time. */
   const pinged = (scene: Scene, forMs: number): string[] => {
     const before = scene.node.sentOf('ping').length;
@@ -214,10 +215,19 @@ describe('a node that has declared a group failed', () => {
     expect(pinged(scene, 3_000)).toEqual([]);
   });
 
-  it('exchanges its state with one of them only once it answers', () => {
+  it('exchanges its state with one of them once, when it answers', () => {
     const scene = declared();
     expect(pushPulls(scene)).not.toContain(addressOf('e').ip);
-    expect(pushPulls(scene.set('e', 'well').run(600))).toContain(addressOf('e').ip);
+    const { ip } = addressOf('e');
+    expect(pushPulls(scene.set('e', 'well').run(2_000)).filter((one) => one === ip)).toEqual([ip]);
+  });
+
+  it.each([
+    [2_000_000, 0],
+    [120_000, 2],
+    [15_000, 8],
+  ])('with a reconnect interval of %i ms, sends %i pings in 2 s', (reconnectIntervalMs, count) => {
+    expect(pinged(declared({ reconnectIntervalMs }), 2_000)).toHaveLength(count);
   });
 
   it('pings neither one that has been removed, nor an address that a live member has taken over', () => {
@@ -225,6 +235,15 @@ describe('a node that has declared a group failed', () => {
     scene.node.hearSerf('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
     scene.node.hear('j', { ...alive('e'), node: 'k' });
     expect(pinged(scene, 2_000)).toEqual([]);
+  });
+
+  it('pings the members of a later group too', () => {
+    const scene = declared().run(searchMs).set('bcdefg', 'well');
+    for (const name of 'bcdefg') scene.node.hear(name, alive(name, 2));
+    scene.run(3_000).end('bcde');
+    for (const node of 'fg')
+      scene.node.hear('j', { kind: 'dead', incarnation: 2, node, from: 'z' });
+    expect(pinged(scene.set('fg', 'ended').run(3_000), 1_000)).toHaveLength(4);
   });
 
   it('pings none of them after it has left', () => {
