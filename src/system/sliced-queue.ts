@@ -49,16 +49,6 @@ export class SlicedQueue {
   }
 }
 
-/** A job that can pause between two steps. */
-export function* stepwise<T>(steps: Iterable<T>, take: (step: T) => void): SlicedJob {
-  let isFirst = true;
-  for (const step of steps) {
-    if (!isFirst) yield;
-    isFirst = false;
-    take(step);
-  }
-}
-
 function* settling<T>(
   job: Generator<void, T, void>,
   resolve: (result: T) => void,

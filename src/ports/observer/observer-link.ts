@@ -15,8 +15,6 @@ import type { Observation, ObserverCursor } from '../rpc/observation.ts';
 import { rpcErrors } from '../rpc/protocol.ts';
 import type { ExtensionName } from '../rpc/server/extensions.ts';
 import { processNow } from '../../system/process-now.ts';
-import { SlicedQueue } from '../../system/sliced-queue.ts';
-import type { SlicedJob } from '../../system/sliced-queue.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** Maximum time that a new observer waits for a member that is not ready yet. */
@@ -26,14 +24,13 @@ export class ObserverLink {
   /** The name of the member that the observer reads from; `undefined` while no member answers. */
   readonly source = new BehaviorSubject<string | undefined>(undefined);
   readonly #options: ResolvedObserverOptions;
-  readonly #apply: (observation: Observation) => SlicedJob;
-  readonly #queue = new SlicedQueue();
+  readonly #apply: (observation: Observation) => void;
   readonly #closing = new AbortController();
   #portIndex = 0;
   #client: RpcClient | undefined;
   #cursor: ObserverCursor | null = null;
 
-  constructor(options: ResolvedObserverOptions, apply: (observation: Observation) => SlicedJob) {
+  constructor(options: ResolvedObserverOptions, apply: (observation: Observation) => void) {
     this.#options = options;
     this.#apply = apply;
   }
@@ -102,7 +99,7 @@ export class ObserverLink {
     const observation = decodeObservation(await this.#client.ask('folkmoot-observe', this.#cursor));
     const { cursor, member, hasRegistry } = observation;
     this.#cursor = cursor;
-    await this.#queue.resultOf(this.#applyUntilClosed(observation));
+    this.#apply(observation);
     if (this.source.value === member) return;
     if (!hasRegistry) {
       this.#options.log.warn(
@@ -111,13 +108,6 @@ export class ObserverLink {
       );
     }
     this.source.next(member);
-  }
-
-  *#applyUntilClosed(observation: Observation): SlicedJob {
-    for (const step of this.#apply(observation)) {
-      yield step;
-      if (this.#closing.signal.aborted) return;
-    }
   }
 
   #lost(error: unknown): void {

@@ -15,9 +15,7 @@ import { CatalogueStore } from '../../registry/view/catalogue-store.ts';
 import { systemClock } from '../../registry/clock.ts';
 import { ServiceView } from '../../registry/view/service-view.ts';
 import { MemberView } from '../../streams/member-view.ts';
-import { stepsOfDeltas, stepsOfFacts } from '../../model/steps.ts';
 import { processNow } from '../../system/process-now.ts';
-import { stepwise } from '../../system/sliced-queue.ts';
 import { observedRegistry } from './observed-registry.ts';
 import type { ObservedRegistry } from './observed-registry.ts';
 import { currentAndChanges } from '../../system/current-value.ts';
@@ -57,16 +55,11 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   const view = new MemberView();
   const store = new CatalogueStore();
   const owners$ = new Subject<ReadonlySet<string>>();
-  const takeOwners = (states: readonly OwnerDelta[]): void =>
+  const link = new ObserverLink(resolved, ({ checkpoint, facts, owners }) => {
+    if (checkpoint === undefined) view.apply(facts);
+    else view.reset({ members: withKnownDepartures(checkpoint, view.members) }, processNow());
+    const states = checkpoint === undefined ? owners : withRemovals(owners, store);
     owners$.next(store.apply(states.filter((state) => !isBehind(state, store))));
-  const link = new ObserverLink(resolved, function* ({ checkpoint, facts, owners }) {
-    if (checkpoint === undefined) {
-      yield* stepwise(stepsOfFacts(facts), (step) => view.apply(step));
-      yield* stepwise(stepsOfDeltas(owners), takeOwners);
-    } else {
-      view.reset({ members: withKnownDepartures(checkpoint, view.members) }, processNow());
-      takeOwners(withRemovals(owners, store));
-    }
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;

@@ -3,19 +3,24 @@
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
 import { factsBetween } from '../../journal/difference.ts';
+import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
-import { stepsOfDeltas, stepsOfFacts } from '../../model/steps.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { EngineInstance } from '../engine-instance.ts';
 import { DelegateQueue } from './delegate-queue.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
 import type { RuntimeListener } from '../runtime.ts';
-import { stepwise } from '../../system/sliced-queue.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
+
+/** Approximate number of facts to deliver before yielding to the event loop. */
+const factsPerStep = 16;
+
+/** The same for service records and their owners. Each step costs every watcher a pass over its service's instances. */
+const recordsPerStep = 64;
 
 /** The number of members to compare with a checkpoint before yielding to the event loop. */
 const membersPerStep = 64;
@@ -83,8 +88,18 @@ export class BatchDispatcher {
     if (facts.length > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched));
   }
 
-  #dispatchFacts(facts: readonly Fact[]): SlicedJob {
-    return stepwise(stepsOfFacts(facts), (step) => this.#listener.facts(step));
+  /**
+   * Delivers facts in small steps. Consecutive facts about the same member are delivered in one step, so that
+   * new tags and their `member-update` event arrive in the same tick.
+   */
+  *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
+    for (let from = 0; from < facts.length;) {
+      if (from > 0) yield;
+      let to = from + factsPerStep;
+      while (to < facts.length && facts[to]?.name === facts[to - 1]?.name) to += 1;
+      this.#listener.facts(facts.slice(from, to));
+      from = to;
+    }
   }
 
   #dispatchMessage(message: EngineMessage, instance: EngineInstance): void {
@@ -125,7 +140,19 @@ export class BatchDispatcher {
     instance: EngineInstance,
   ): SlicedJob {
     const listener = this.#listener;
-    yield* stepwise(stepsOfDeltas(catalogue), (step) => listener.catalogue?.(step));
+    let step: OwnerDelta[] = [];
+    let records = 0;
+    for (const delta of catalogue) {
+      if (records >= recordsPerStep) {
+        listener.catalogue?.(step);
+        step = [];
+        records = 0;
+        yield;
+      }
+      step.push(delta);
+      records += 1 + delta.entries.length;
+    }
+    if (step.length > 0) listener.catalogue?.(step);
     for (const expiry of expiries) listener.expired?.(expiry);
     for (const run of runs) void this.#runCheck(run, instance); // Never rejects.
     for (const { id, reply } of replies) this.#requests.answer(id, reply);
