@@ -1,6 +1,8 @@
 /** The scenarios of `npm run stress` at small size: what they claim holds, and they still run. */
 // @module-tag long
 
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, it, vi } from 'vitest';
 
 import kills from '../../stress/kills.ts';
@@ -16,6 +18,12 @@ const hasPeer = newestPeer() !== undefined;
 beforeEach(() => {
   // They tell how far they are.
   vi.spyOn(console, 'log').mockReturnValue();
+});
+
+it('the command can load every scenario', () => {
+  const script = new URL('../../scripts/stress.mjs', import.meta.url);
+  const list = execFileSync(process.execPath, [fileURLToPath(script)], { encoding: 'utf8' });
+  expect(list).toContain('virtual-day');
 });
 
 it.skipIf(!hasPeer).concurrent(
