@@ -27,9 +27,6 @@ const typeName = 'folkmoot';
 /** Maximum number of endpoints for a balancer of grpc-js, which needs quadratic time for each update. */
 export const innerEndpointsMax = 1_024;
 
-/** The number that `pick_first` gets of a larger service. It uses one of them, but prepares a connection to each. */
-export const pickFirstEndpoints = 256;
-
 /**
  * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key starts with
  * a special prefix, so that grpc-js keeps its connections when the attribute's value changes.
@@ -105,7 +102,7 @@ class LossBalancer implements experimental.LoadBalancer {
       },
       updateState: (state, picker, error) => {
         this.#picker = picker;
-        // This must come before the picker is used, which makes `pick_first` connect.
+        // `pick_first` connects when its next call arrives, so it must get the latest list before that.
         if (this.#postponed && state !== connectivityState.READY)
           nextTick(() => this.#postponed?.());
         this.#publish = () =>
@@ -139,12 +136,11 @@ class LossBalancer implements experimental.LoadBalancer {
       return true;
     }
     const isPickFirst = inner.getLoadBalancerName() === 'pick_first';
-    const size = isPickFirst ? pickFirstEndpoints : innerEndpointsMax;
     const update = (): boolean => {
       this.#postponed = undefined;
       const isTooLarge = endpoints.value.length > innerEndpointsMax;
       const before = this.#subset;
-      const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel, size) : undefined);
+      const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel) : undefined);
       if (subset?.every((instance, at) => instance === before?.[at])) return true;
       this.#given = subset?.map(endpointOf) ?? endpoints.value;
       const used = experimental.statusOrFromValue(this.#given);
@@ -232,7 +228,7 @@ class LossBalancer implements experimental.LoadBalancer {
     });
   }
 
-  /** `pick_first` also calls an instance that is missing from its list, but only until it has connected to another. */
+  /** Whether `pick_first` will stay with a listed instance. If its own list lacks that one, it is dialling others. */
   #hasSettled(channel: ChannelInstances): boolean {
     const picked = this.#proposal(channel);
     if (picked === undefined) return false;
@@ -249,15 +245,15 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 
   /** Each channel has a subset of its own, so that all instances get calls. A change moves at most one endpoint. */
-  #subsetOf({ instances }: ChannelInstances, size: number): readonly ServiceInstance[] {
+  #subsetOf({ instances }: ChannelInstances): readonly ServiceInstance[] {
     if (this.#subsetKey === undefined) {
       this.#subsetKey = String(Math.random());
-      const message = `A gRPC channel uses only ${size} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
+      const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
       process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_GRPC_SUBSET' });
     }
     const hash = rendezvousHasher(this.#subsetKey);
     const hashes = new Float64Array(instances.map(({ node, id }) => hash([node, id])));
-    const limit = hashes.toSorted()[size] ?? Infinity;
+    const limit = hashes.toSorted()[innerEndpointsMax] ?? Infinity;
     return instances.filter((_, at) => (hashes[at] as number) < limit);
   }
 

@@ -6,10 +6,10 @@
 import { reconnectByPing } from '../membership/failed-members.ts';
 import type { DetectionScope, EngineScope } from '../scopes.ts';
 
-/** After so long a cut, SWIM would have declared the members failed too. */
+/** How long the pings go on. A longer cut makes SWIM declare the members failed too. */
 export const searchMs = 30_000;
 
-/** The pings slow down with a longer `reconnectIntervalMs` than the default. */
+/** If `reconnectIntervalMs` is longer than its default, the pings slow down in proportion. */
 const pings = { everyMsMin: 250, perReconnect: 120 } as const;
 
 export class GroupReconnects {

@@ -36,7 +36,7 @@ interface Wanted {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** Calls that return at once would follow each other without a turn of the event loop. So it gets one after this many. */
+/** The queue yields to the event loop after this many calls. Calls that return at once would otherwise block it. */
 export const jobsPerTurnMax = 256;
 
 export class JobQueue {

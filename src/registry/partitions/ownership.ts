@@ -38,10 +38,9 @@ interface Published {
 const batchMs = 20;
 /**
  * A review looks at every partition, and its claim makes every other server do so too. So the time between two reviews
- * grows with their number, and a stream of moves takes the same CPU time at any `count`. The same holds for the
- * instances, which a placement reads. The time stays far below `settleMs`.
+ * grows with their number, and a stream of moves takes the same CPU time at any `count`. It stays far below `settleMs`.
  */
-const reviewed = { partitionsPerMs: 16, instancesPerMs: 7, everyMsMax: 400 } as const;
+const reviewedPerMs = 16;
 const retries = { firstMs: 500, maxMs: 30_000 };
 
 export class Ownership {
@@ -120,14 +119,8 @@ export class Ownership {
 
   #schedule(): void {
     if (this.#subscription.closed || this.#cancelReview !== undefined) return;
-    const { clock, count, view } = this.#options;
-    const everyMs = Math.max(
-      count / reviewed.partitionsPerMs,
-      view.assignment.assignees.size / reviewed.instancesPerMs,
-    );
-    const restMs = Math.ceil(
-      this.#reviewedAt + Math.min(everyMs, reviewed.everyMsMax) - clock.now(),
-    );
+    const { clock, count } = this.#options;
+    const restMs = Math.ceil(this.#reviewedAt + count / reviewedPerMs - clock.now());
     this.#cancelReview = clock.after(Math.max(batchMs, restMs), () => {
       this.#cancelReview = undefined;
       this.#reviewedAt = clock.now();

@@ -5,7 +5,7 @@ import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { Pool } from 'undici';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { innerEndpointsMax, pickFirstEndpoints } from '../../../src/clients/grpc/balancer.ts';
+import { innerEndpointsMax } from '../../../src/clients/grpc/balancer.ts';
 import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
@@ -93,19 +93,31 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
   const registry = largeRegistry();
   const a = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
   const b = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
-  expect(a.created).toHaveLength(pickFirstEndpoints);
-  expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(1.5 * pickFirstEndpoints);
-  const remove = async (address = ''): Promise<void> => {
-    registry.remove(Number(address.split(':')[1]));
-    await vi.runAllTimersAsync();
+  expect(a.created).toHaveLength(innerEndpointsMax);
+  expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
+  const used = new Set(a.created);
+  const remove = async (isUsed: boolean): Promise<void> => {
+    registry.remove(registry.instances.find(({ node }) => used.has(node) === isUsed)?.port ?? 0);
   };
-  const [used, unused] = a.created;
-  await remove(unused);
-  expect([a.created.length, await a.picked(1)]).toEqual([pickFirstEndpoints, new Set([used])]);
-  await remove(used);
-  expect(new Set(a.created).size).toBe(pickFirstEndpoints + 2);
-  expect(await a.picked(1)).toEqual(new Set([a.created[2]]));
+  await remove(false);
+  expect(a.created).toHaveLength(innerEndpointsMax);
+  await remove(true);
+  expect(new Set(a.created).size).toBe(innerEndpointsMax + 1);
   expect(warn).toHaveBeenCalledTimes(2);
+});
+
+it('a gRPC channel with pick_first does no work for a change while it keeps its instance', async () => {
+  const registry = new FakeRegistry();
+  registry.set([1, 2, 3].map((port) => instanceAt({ port })));
+  const { created, picked } = await channelOf(registry.asRegistry(), {
+    loadBalancer: 'pick_first',
+  });
+  registry.remove(2);
+  await vi.runAllTimersAsync();
+  expect([created.length, await picked(1)]).toEqual([3, new Set(['127.0.0.1:1'])]);
+  registry.remove(1);
+  await vi.runAllTimersAsync();
+  expect(await picked(1)).toEqual(new Set(['127.0.0.1:3']));
 });
 
 it('a gRPC channel with pick_first calls nobody while its service is empty, and then connects again', async () => {

@@ -1,12 +1,11 @@
 /** What a server publishes and refuses, and whom it lists as holders. */
 
 import assert from 'node:assert/strict';
-import { it, onTestFinished, vi } from 'vitest';
+import { it } from 'vitest';
 
 import { ClusterAge } from '../../../../src/registry/partitions/cluster-age.ts';
 import { jobsPerTurnMax } from '../../../../src/registry/partitions/job-queue.ts';
 import { peerOf } from '../../../../src/registry/partitions/peers.ts';
-import { Reconciler } from '../../../../src/registry/partitions/reconciler.ts';
 import { play } from './scene.ts';
 import type { Step } from './scene.ts';
 import { instancesOf, Server, Time } from './world.ts';
@@ -51,26 +50,6 @@ it('an owner lets the event loop turn between many calls that return at once', a
   assert.equal(calls, 1_000);
   await time.run(1_000);
   assert.deepEqual([seen, server.claim?.held.length], [[jobsPerTurnMax], 1_000]);
-});
-
-it.each([
-  [100, 20],
-  [700, 100],
-  [4_000, 400],
-])('among %i instances that keep changing, an owner reviews every %i ms', async (size, everyMs) => {
-  const others = instancesOf(Array.from({ length: size - 1 }, (_, at) => `n${at}`).join(), 1);
-  const time = new Time();
-  const server = new Server(time, 'me', { count: 1 });
-  server.see(others);
-  await server.partitions.own({ id: 'log', acquire() {}, release() {} });
-  await time.run(2_000);
-  const review = vi.spyOn(Reconciler.prototype, 'review');
-  onTestFinished(() => review.mockRestore());
-  for (let ms = 0; ms < 2_000; ms += 10) {
-    server.freeze(false);
-    await time.run(10);
-  }
-  assert.equal(review.mock.calls.length, 2_000 / everyMs);
 });
 
 it('an owner aborts a release when an owner is suspected', async () => {
