@@ -54,7 +54,10 @@ export class Assignment {
 
   /** The owners of each partition. */
   get owners(): Owners {
-    return (this.#owners ??= this.#placement.map((_, partition) => this.ownersOf(partition)));
+    if (this.#owners !== undefined) return this.#owners;
+    const owners = [...this.#placement];
+    for (const partition of this.#declined) owners[partition] = this.ownersOf(partition);
+    return (this.#owners = owners);
   }
 
   /** The owners of a partition, if the instance with the key `willing` did not decline it. */
@@ -115,6 +118,14 @@ export class Assignment {
   get #placement(): Owners {
     const layout = { count: this.#options.count, copies: this.#copies };
     return (this.#placed ??= place([...this.#assignees.values()], layout));
+  }
+
+  /** The partitions that some assignee declines. */
+  get #declined(): ReadonlySet<number> {
+    const declined = new Set<number>();
+    for (const { peer } of this.#assignees.values())
+      for (const partition of peer.claim.declined) declined.add(partition);
+    return declined;
   }
 
   #classify(key: string, peer: Peer | undefined): void {

@@ -9,6 +9,11 @@ export interface Sharer {
   readonly weight: number;
 }
 
+export interface Share<T> {
+  readonly sharer: T;
+  readonly share: number;
+}
+
 interface Bounded {
   readonly weight: number;
   readonly min: number;
@@ -18,15 +23,16 @@ interface Bounded {
 /**
  * Divides `count * copies` in proportion to the weights, as far as the rules of placement allow: a node holds a
  * partition at most once, and a zone holds it twice only if every zone holds it. `copies` must not exceed the number of
- * nodes.
+ * nodes. The zones must be numbered without gaps, and the instances of a node must follow each other.
  */
 export function fairShares<T extends Sharer>(
   sharers: readonly T[],
   count: number,
   copies: number,
-): ReadonlyMap<T, number> {
-  const byZone = groups(sharers, 'zone');
-  const zones = byZone.map((zone) => groups(zone, 'node'));
+): readonly Share<T>[] {
+  const byZone: T[][] = [];
+  for (const sharer of sharers) (byZone[sharer.zone] ??= []).push(sharer);
+  const zones = byZone.map(byNode);
   const spare = Math.max(0, copies - zones.length);
   const ofZones = divide(
     count * copies,
@@ -36,37 +42,47 @@ export function fairShares<T extends Sharer>(
       max: count * Math.min(1 + spare, nodes.length),
     })),
   );
-  const shares = new Map<T, number>();
-  for (const [zone, nodes] of zones.entries()) {
+  const shares: Share<T>[] = [];
+  zones.forEach((nodes, zone) => {
     const bounds = nodes.map((node) => ({ weight: weightOf(node), min: 0, max: count }));
-    for (const [index, share] of divide(ofZones[zone] as number, bounds).entries()) {
-      const node = nodes[index] as readonly T[];
-      for (const one of node) shares.set(one, (share * one.weight) / weightOf(node));
-    }
-  }
+    divide(ofZones[zone] as number, bounds).forEach((ofNode, index) => {
+      const { weight } = bounds[index] as Bounded;
+      for (const sharer of nodes[index] as readonly T[])
+        shares.push({ sharer, share: (ofNode * sharer.weight) / weight });
+    });
+  });
   return shares;
 }
 
 /** Divides `total` in proportion to the weights, within each part's bounds (water-filling, by bisection). */
 function divide(total: number, parts: readonly Bounded[]): readonly number[] {
-  const shareAt = (level: number, { weight, min, max }: Bounded): number =>
-    Math.min(max, Math.max(min, level * weight));
   let [low, high] = [0, total];
   for (let step = 0; step < 60; step += 1) {
     const middle = (low + high) / 2;
-    let sum = 0;
-    for (const part of parts) sum += shareAt(middle, part);
-    if (sum < total) low = middle;
+    if (sumAt(middle, parts) < total) low = middle;
     else high = middle;
   }
   return parts.map((part) => shareAt(high, part));
 }
 
-function groups<T extends Sharer>(sharers: readonly T[], by: 'node' | 'zone'): readonly T[][] {
-  const found: T[][] = [];
-  for (const sharer of sharers) (found[sharer[by]] ??= []).push(sharer);
-  // The array has a hole for each number that does not occur, which `filter` skips.
-  return found.filter(() => true);
+function sumAt(level: number, parts: readonly Bounded[]): number {
+  let sum = 0;
+  for (let at = 0; at < parts.length; at += 1) sum += shareAt(level, parts[at] as Bounded);
+  return sum;
+}
+
+function shareAt(level: number, { weight, min, max }: Bounded): number {
+  return Math.min(max, Math.max(min, level * weight));
+}
+
+function byNode<T extends Sharer>(sharers: readonly T[]): readonly T[][] {
+  const nodes: T[][] = [];
+  for (const sharer of sharers) {
+    const last = nodes.at(-1);
+    if (last?.[0]?.node === sharer.node) last.push(sharer);
+    else nodes.push([sharer]);
+  }
+  return nodes;
 }
 
 function weightOf(sharers: readonly Sharer[]): number {

@@ -48,24 +48,42 @@ export function place<T extends Candidate>(
   const { sharers, nodes, zones } = numbered(candidates);
   const copies = Math.min(layout.copies, nodes);
   const weights = sharers.reduce((sum, { weight }) => sum + weight, 0);
-  const takers = Array.from(fairShares(sharers, count, copies), ([sharer, share]) => {
-    const bound = boundOf(share, (count * copies * sharer.weight) / weights);
-    return new Taker(sharer, share, bound, count);
-  });
-  const table = new Table<T>(count, copies, zones);
+  const shares = fairShares(sharers, count, copies);
+  // The order of two equal times depends on the skips. So after a tie, start again and skip as all releases do.
+  for (let skipsPerShare: number = skips.perShare; ; skipsPerShare = Infinity) {
+    const takers = shares.map(({ sharer, share }) => {
+      const bound = boundOf(share, (count * copies * sharer.weight) / weights);
+      return new Taker(sharer, share, bound, count);
+    });
+    const table = new Table<T>(count, copies, zones);
+    if (takeInTurns(takers, table, skipsPerShare) && skipsPerShare < Infinity) continue;
+    table.fillUp(takers);
+    return table.owners();
+  }
+}
+
+/** Lets the instances take partitions in the order of their times. Returns whether a tie may have decided an owner. */
+function takeInTurns<T extends Candidate>(
+  takers: readonly Taker<T>[],
+  table: Table<T>,
+  skipsPerShare: number,
+): boolean {
   // A sorted array is a valid heap.
   const heap = takers.toSorted((a, b) => a.time - b.time);
+  let hasTie = false;
   while (table.missing > 0 && heap.length > 0) {
     const taker = heap[0] as Taker<T>;
-    if (table.admits(taker.partition, taker)) table.add(taker.partition, taker);
-    if (!taker.advance(table)) {
+    const { time, partition } = taker;
+    const isAdmitted = table.admits(partition, taker);
+    if (isAdmitted) table.add(partition, taker);
+    if (!taker.advance(table, skipsPerShare)) {
       const last = heap.pop() as Taker<T>;
       if (last !== taker) heap[0] = last;
     }
     siftDown(heap);
+    if (isAdmitted && heap[0]?.time === time) hasTie = true;
   }
-  table.fillUp(takers);
-  return table.owners();
+  return hasTie;
 }
 
 /**
@@ -83,19 +101,18 @@ interface Numbered<T> extends Sharer {
 
 /** Numbers the nodes and zones. A node is in the zone of its first instance. */
 function numbered<T extends Candidate>(candidates: readonly T[]) {
-  const nodes = new Map<string, Pick<Sharer, 'node' | 'zone'>>();
   const zones = new Map<string, number>();
-  const sharers: Numbered<T>[] = [];
-  for (const candidate of candidates.filter(({ weight }) => weight > 0).sort(byNodeAndId)) {
-    let numbers = nodes.get(candidate.node);
-    if (numbers === undefined) {
-      numbers = { node: nodes.size, zone: zones.get(candidate.zone) ?? zones.size };
-      nodes.set(candidate.node, numbers);
-      zones.set(candidate.zone, numbers.zone);
+  const sorted = candidates.filter(({ weight }) => weight > 0).sort(byNodeAndId);
+  let [node, zone] = [-1, -1];
+  const sharers = sorted.map((candidate, at): Numbered<T> => {
+    if (at === 0 || candidate.node !== sorted[at - 1]?.node) {
+      node += 1;
+      zone = zones.get(candidate.zone) ?? zones.size;
+      zones.set(candidate.zone, zone);
     }
-    sharers.push({ node: numbers.node, zone: numbers.zone, weight: candidate.weight, candidate });
-  }
-  return { sharers, nodes: nodes.size, zones: zones.size };
+    return { node, zone, weight: candidate.weight, candidate };
+  });
+  return { sharers, nodes: node + 1, zones: zones.size };
 }
 
 /** One instance on its way through its order of the partitions. */
@@ -127,14 +144,11 @@ class Taker<T extends Candidate> {
   }
 
   /** Moves on in the order. Returns `false` if the instance is full, or has been through all partitions. */
-  advance(table: Table<T>): boolean {
+  advance(table: Table<T>, skipsPerShare: number): boolean {
     if (this.load >= this.#loadMax) return false;
-    // A partition that refuses an instance now always will. Skipping it spares the heap, and changes no result.
-    for (
-      let left = Math.min(skips.max, Math.ceil(skips.perShare * this.share));
-      left >= 0;
-      left -= 1
-    ) {
+    // A partition that refuses an instance now always will. Skipping it spares the heap.
+    const skipsMax = Math.min(skips.max, Math.ceil(skipsPerShare * this.share));
+    for (let skipped = 0; skipped <= skipsMax; skipped += 1) {
       if (this.#order.drawn === this.#order.count) return false;
       this.#draw();
       if (table.admits(this.partition, this)) break;

@@ -63,7 +63,9 @@ export class Policy {
   }
 
   isOwner(partition: number): boolean {
-    return this.#isAmong(this.#view.assignment.owners[partition] ?? []);
+    const { assignees, owners } = this.#view.assignment;
+    const own = assignees.get(this.#self.key);
+    return own !== undefined && owners[partition]?.includes(own) === true;
   }
 
   /** Whether the instance should hold a partition, if it is able to. */

@@ -16,7 +16,7 @@ export class Shuffle {
 
   constructor(count: number, expectedDraws: number) {
     this.count = count;
-    this.#slots = new Int32Array(2 ** (32 - Math.clz32(Math.min(count - 1, expectedDraws))));
+    this.#slots = freeSlots(2 ** (32 - Math.clz32(Math.min(count - 1, expectedDraws))));
   }
 
   /** Draws the next partition. `random` is from 0 up to, but not including, 1. */
@@ -35,12 +35,25 @@ export class Shuffle {
   }
 
   #grow(): void {
-    const slots = new Int32Array(2 * this.#slots.length);
+    const slots = freeSlots(2 * this.#slots.length);
     for (const entry of this.#slots) {
       if (entry !== 0) slots[slotOf(slots, (entry >> half) - 1)] = entry;
     }
     this.#slots = slots;
   }
+}
+
+/** The tables share buffers, because allocating one takes longer than all draws from a small table. */
+const slotsPerBuffer = 16_384;
+let unused = new Int32Array(0);
+let unusedAt = 0;
+
+function freeSlots(length: number): Int32Array {
+  if (unusedAt + length > unused.length) {
+    unused = new Int32Array(Math.max(length, slotsPerBuffer));
+    unusedAt = 0;
+  }
+  return unused.subarray(unusedAt, (unusedAt += length));
 }
 
 /** Finds a position's slot by linear probing. */

@@ -24,6 +24,11 @@ function loadsOf(owners: readonly (readonly Candidate[])[]): Map<Candidate, numb
   return loads;
 }
 
+function hashOf(placed: readonly (readonly Candidate[])[]): string {
+  const names = placed.map((owners) => owners.map(({ node }) => node).sort());
+  return createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16);
+}
+
 const distinct = (all: readonly Candidate[], field: 'node' | 'zone'): number =>
   new Set(all.map((one) => one[field])).size;
 
@@ -105,14 +110,15 @@ describe('placement', () => {
     'of %i instances never changes, because nodes of different releases must agree on it',
     (length, count, hash) => {
       const all = servers(length, 3).map((server, at) => ({ ...server, weight: 1 + (at % 2) }));
-      const names = place(all, { count, copies: 2 }).map((owners) =>
-        owners.map(({ node }) => node).sort(),
-      );
-      expect(createHash('sha256').update(JSON.stringify(names)).digest('hex').slice(0, 16)).toBe(
-        hash,
-      );
+      expect(hashOf(place(all, { count, copies: 2 }))).toBe(hash);
     },
   );
+
+  it('decides between two instances with the same seed as 0.9.0 does', () => {
+    const numbers = [...Array(1_000).keys(), 564_427, 912_521];
+    const all = numbers.map((at) => ({ node: `web-${at}`, id: 'web', weight: 1, zone: '' }));
+    expect(hashOf(place(all, { count: countMax, copies: 1 }))).toBe('2d811918068ed51d');
+  });
 });
 
 describe('a claim', () => {
