@@ -1,6 +1,6 @@
 /** Implements Serf's RPC commands with the public interface of a node. */
 
-import { defer, merge, from, map, share, startWith, EMPTY } from 'rxjs';
+import { defer, merge, from, map, share, startWith, tap, EMPTY } from 'rxjs';
 import type { Observable } from 'rxjs';
 import { arch, availableParallelism, platform } from 'node:os';
 
@@ -15,6 +15,7 @@ import { coalesceEvents, coalesceMembers } from '../../streams/coalesce.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';
 import type { BackendKeyReport } from './answers.ts';
 import type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './backend.ts';
+import { encodedMember } from './encoded-members.ts';
 import type { LogLevel } from './log-level.ts';
 import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.ts';
 
@@ -199,6 +200,8 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
   ).pipe(
+    // A coalesced event can list thousands of members. Encoding them all only then would stall the thread.
+    tap(({ members }) => members.forEach(encodedMember)),
     coalesceMembers(),
     map(({ kind, members }) => ({ kind, members })),
   );

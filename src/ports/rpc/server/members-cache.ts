@@ -1,17 +1,13 @@
-/** Encodes the responses to `members` and `members-filtered`, and caches the encoding of each member. */
+/** Encodes the responses to `members` and `members-filtered`, and caches the list of all members. */
 
-import { ipToBytes } from '../../../model/address.ts';
 import type { Member } from '../../../model/member.ts';
 import { SlicedQueue } from '../../../system/sliced-queue.ts';
 import type { RpcBackend } from '../backend.ts';
-import { encodeValues, valueOf } from '../messages.ts';
-import { memberShape } from '../protocol.ts';
-import type { RpcMember } from '../protocol.ts';
+import { encodedMember } from '../encoded-members.ts';
+import { encodeValues } from '../messages.ts';
 
 export class MembersCache {
   readonly #backend: RpcBackend;
-  /** The cached encoding of each member. It never goes stale, because a changed member is a new object. */
-  readonly #encoded = new WeakMap<Member, Uint8Array>();
   readonly #queue = new SlicedQueue();
   #revision: number | undefined;
   #body: Uint8Array = new Uint8Array(0);
@@ -49,33 +45,6 @@ export class MembersCache {
       writer.text('Members');
       writer.list(members.length);
     });
-    return Buffer.concat([head, ...members.map((member) => this.#member(member))]);
+    return Buffer.concat([head, ...members.map(encodedMember)]);
   }
-
-  #member(member: Member): Uint8Array {
-    let bytes = this.#encoded.get(member);
-    if (bytes === undefined) {
-      bytes = encodeValues(valueOf(memberShape, rpcMember(member)));
-      this.#encoded.set(member, bytes);
-    }
-    return bytes;
-  }
-}
-
-/** Converts a member to the RPC format. Serf has no status `suspect`, so a suspected member is reported as `alive`. */
-export function rpcMember(member: Member): RpcMember {
-  const { versions } = member;
-  return {
-    Name: member.name,
-    Addr: ipToBytes(member.ip),
-    Port: member.port,
-    Tags: member.tags,
-    Status: member.memberState,
-    ProtocolMin: versions.protocolMin,
-    ProtocolMax: versions.protocolMax,
-    ProtocolCur: versions.protocolCurrent,
-    DelegateMin: versions.delegateMin,
-    DelegateMax: versions.delegateMax,
-    DelegateCur: versions.delegateCurrent,
-  };
 }

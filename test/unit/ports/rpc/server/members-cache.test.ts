@@ -5,10 +5,11 @@ import { describe, expect, it } from 'vitest';
 
 import { Journal } from '../../../../../src/journal/journal.ts';
 import type { Member } from '../../../../../src/model/member.ts';
+import { rpcMember } from '../../../../../src/ports/rpc/encoded-members.ts';
 import { encodeValues, valueOf } from '../../../../../src/ports/rpc/messages.ts';
 import { commands } from '../../../../../src/ports/rpc/protocol.ts';
 import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.ts';
-import { MembersCache, rpcMember } from '../../../../../src/ports/rpc/server/members-cache.ts';
+import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../../../src/streams/member-view.ts';
 import { cases } from '../../../../support/cases.ts';
 import { Walk, histories } from '../../../../property/machines/walk.ts';

@@ -1,0 +1,31 @@
+/** A coalesced event is put together from members that were encoded as they came. */
+
+import { NEVER, Subject } from 'rxjs';
+import { afterEach, expect, it, vi } from 'vitest';
+
+import type { Member } from '../../../../src/model/member.ts';
+import { rpcMember } from '../../../../src/ports/rpc/encoded-members.ts';
+import { encodeValue } from '../../../../src/ports/rpc/messages.ts';
+import { NodeBackend } from '../../../../src/ports/rpc/node-backend.ts';
+import { memberEventRecord, memberShape } from '../../../../src/ports/rpc/protocol.ts';
+import { EventCache } from '../../../../src/ports/rpc/server/event-cache.ts';
+import { createSimulation } from '../../../../src/testing/index.ts';
+
+afterEach(() => void vi.useRealTimers().restoreAllMocks());
+
+it('the end of a burst encodes no member, and gives the bytes of the whole record', () => {
+  const sim = createSimulation({ seed: 1 });
+  sim.startSettled(20);
+  const members: Member[] = [...sim.liveNodes[0]!.members.values()];
+  vi.useFakeTimers();
+  const member$ = new Subject();
+  const backend = new NodeBackend({ member$, event$: NEVER, query$: NEVER } as never);
+  const records: Uint8Array[] = [];
+  backend.event$.subscribe((event) => records.push(new EventCache().record(event as never)));
+  for (const member of members) member$.next({ kind: 'member-join', at: 0, members: [member] });
+  const write = vi.spyOn(memberShape, 'write');
+  vi.runAllTimers();
+  expect([members.length, write.mock.calls.length]).toEqual([20, 0]);
+  const Members = members.map(rpcMember);
+  expect(records).toEqual([encodeValue(memberEventRecord, { Event: 'member-join', Members })]);
+});
