@@ -6,15 +6,17 @@ import { encodeValue } from './messages.ts';
 import { memberShape } from './protocol.ts';
 import type { RpcMember } from './protocol.ts';
 
-/** An entry never goes stale, because a changed member is a new object. */
 const encodings = new WeakMap<Member, Uint8Array>();
 
+/** Encodes a member, or returns the encoding that {@link cachedMember} has stored. */
 export function encodedMember(member: Member): Uint8Array {
-  let bytes = encodings.get(member);
-  if (bytes === undefined) {
-    bytes = encodeValue(memberShape, rpcMember(member));
-    encodings.set(member, bytes);
-  }
+  return encodings.get(member) ?? encodeValue(memberShape, rpcMember(member));
+}
+
+/** Only for a member that never changes in place. A custom backend promises that for `members`, but not for its events. */
+export function cachedMember(member: Member): Uint8Array {
+  const bytes = encodedMember(member);
+  encodings.set(member, bytes);
   return bytes;
 }
 

@@ -15,7 +15,7 @@ import { coalesceEvents, coalesceMembers } from '../../streams/coalesce.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';
 import type { BackendKeyReport } from './answers.ts';
 import type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './backend.ts';
-import { encodedMember } from './encoded-members.ts';
+import { cachedMember } from './encoded-members.ts';
 import type { LogLevel } from './log-level.ts';
 import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.ts';
 
@@ -201,7 +201,7 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
   ).pipe(
     // A coalesced event can list thousands of members. Encoding them all only then would stall the thread.
-    tap(({ members }) => members.forEach(encodedMember)),
+    tap(({ members }) => members.forEach(cachedMember)),
     coalesceMembers(),
     map(({ kind, members }) => ({ kind, members })),
   );

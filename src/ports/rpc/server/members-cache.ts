@@ -3,7 +3,7 @@
 import type { Member } from '../../../model/member.ts';
 import { SlicedQueue } from '../../../system/sliced-queue.ts';
 import type { RpcBackend } from '../backend.ts';
-import { encodedMember } from '../encoded-members.ts';
+import { cachedMember } from '../encoded-members.ts';
 import { encodeValues } from '../messages.ts';
 
 export class MembersCache {
@@ -45,6 +45,6 @@ export class MembersCache {
       writer.text('Members');
       writer.list(members.length);
     });
-    return Buffer.concat([head, ...members.map(encodedMember)]);
+    return Buffer.concat([head, ...members.map(cachedMember)]);
   }
 }

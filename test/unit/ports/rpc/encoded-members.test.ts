@@ -29,3 +29,16 @@ it('the end of a burst encodes no member, and gives the bytes of the whole recor
   const Members = members.map(rpcMember);
   expect(records).toEqual([encodeValue(memberEventRecord, { Event: 'member-join', Members })]);
 });
+
+it('an event has the current state of a member that a custom backend changes in place', () => {
+  const sim = createSimulation({ seed: 1 });
+  sim.startSettled(1);
+  const member = { ...[...sim.liveNodes[0]!.members.values()][0]! };
+  const events = new EventCache();
+  for (const port of [1, 2]) {
+    member.port = port;
+    expect(events.record({ kind: 'member-update', members: [member] })).toEqual(
+      encodeValue(memberEventRecord, { Event: 'member-update', Members: [rpcMember(member)] }),
+    );
+  }
+});
