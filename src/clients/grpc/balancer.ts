@@ -4,17 +4,16 @@
  * connections, so a call without a deadline would wait for ever.
  */
 
-import { connectivityState, experimental, Metadata } from '@grpc/grpc-js';
+import { experimental, Metadata } from '@grpc/grpc-js';
 
 import { addressOf } from '../routing/address-of.ts';
 import { shuffle } from '../../model/random.ts';
-import { rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { nextTick } from '../../system/next-turn.ts';
 import type { ChannelInstances } from './channel-instances.ts';
-import { Connections, endpointOf, queued } from './connections.ts';
+import { Connections, queued } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
 import type { RealSubchannel, Subchannel } from './grpc-internals.ts';
+import { InnerBalancer } from './inner-balancer.ts';
 import { WatchedCall } from './watched-call.ts';
 
 type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
@@ -23,9 +22,6 @@ type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
 export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromList>[0];
 
 const typeName = 'folkmoot';
-
-/** Maximum number of endpoints for a balancer of grpc-js, which needs quadratic time for each update. */
-export const innerEndpointsMax = 1_024;
 
 /**
  * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key starts with
@@ -68,7 +64,7 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 
 class LossBalancer implements experimental.LoadBalancer {
   readonly #connections: Connections;
-  readonly #inner: experimental.ChildLoadBalancerHandler;
+  readonly #inner: InnerBalancer;
   #channel: ChannelInstances | undefined;
   /** The instance for which each subchannel was created. Used when the registry no longer lists that instance. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
@@ -83,13 +79,6 @@ class LossBalancer implements experimental.LoadBalancer {
   /** Gives the channel the current picker, which makes it try its queued calls again. */
   #publish: () => void = () => undefined;
   #isCatchingUp = false;
-  /** Selects this channel's part of a service that is too large for the inner balancer. */
-  #subsetKey: string | undefined;
-  #subset: readonly ServiceInstance[] | undefined;
-  /** The inner balancer's list. */
-  #given: experimental.Endpoint[] = [];
-  /** Gives `pick_first` the latest list, which it needs only once it has lost its connection. */
-  #postponed: (() => unknown) | undefined;
 
   constructor(helper: experimental.ChannelControlHelper) {
     const childHelper = experimental.createChildChannelControlHelper(helper, {
@@ -102,16 +91,13 @@ class LossBalancer implements experimental.LoadBalancer {
       },
       updateState: (state, picker, error) => {
         this.#picker = picker;
-        // `pick_first` connects when its next call arrives, so it must get the latest list before that.
-        if (this.#postponed && state !== connectivityState.READY)
-          nextTick(() => this.#postponed?.());
         this.#publish = () =>
           helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
         this.#publish();
       },
     });
     this.#connections = new Connections(childHelper);
-    this.#inner = new experimental.ChildLoadBalancerHandler(childHelper);
+    this.#inner = new InnerBalancer(childHelper, () => this.#proposal());
   }
 
   updateAddressList(...[endpoints, config, options, note]: AddressUpdate): boolean {
@@ -128,42 +114,27 @@ class LossBalancer implements experimental.LoadBalancer {
     }
     const channel = this.#channel;
     if (channel === undefined)
-      return this.#inner.updateAddressList(endpoints, inner, options, note);
+      return this.#inner.child.updateAddressList(endpoints, inner, options, note);
     channel.isConnected = (instance) => this.#connections.ready.has(addressOf(instance));
     channel.hasAlternative = () => this.#hasAlternative(channel);
     if (inner.getLoadBalancerName() === 'round_robin') {
       this.#connections.update(channel.byAddress, options, note);
       return true;
     }
-    const isPickFirst = inner.getLoadBalancerName() === 'pick_first';
-    const update = (): boolean => {
-      this.#postponed = undefined;
-      const isTooLarge = endpoints.value.length > innerEndpointsMax;
-      const before = this.#subset;
-      const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel) : undefined);
-      if (subset?.every((instance, at) => instance === before?.[at])) return true;
-      this.#given = subset?.map(endpointOf) ?? endpoints.value;
-      const used = experimental.statusOrFromValue(this.#given);
-      return this.#inner.updateAddressList(used, inner, options, note);
-    };
-    if (!isPickFirst || !this.#hasSettled(channel)) return update();
-    this.#postponed = update;
-    return true;
+    return this.#inner.update({ instances: channel.instances, config: inner, options, note });
   }
 
   exitIdle(): void {
-    this.#inner.exitIdle();
+    this.#inner.child.exitIdle();
   }
 
   resetBackoff(): void {
-    this.#inner.resetBackoff();
+    this.#inner.child.resetBackoff();
   }
 
   destroy(): void {
     this.#connections.destroy();
     this.#inner.destroy();
-    this.#subset = undefined;
-    this.#postponed = undefined;
   }
 
   getTypeName(): string {
@@ -223,38 +194,15 @@ class LossBalancer implements experimental.LoadBalancer {
   #hasAlternative(channel: ChannelInstances): boolean {
     channel.updates.flush();
     return channel.instances.some(() => {
-      const instance = this.#proposal(channel);
+      const instance = this.#proposal();
       return instance !== undefined && channel.balancer.isReachable(instance);
     });
   }
 
-  /** Whether `pick_first` will stay with a listed instance. If its own list lacks that one, it is dialling others. */
-  #hasSettled(channel: ChannelInstances): boolean {
-    const picked = this.#proposal(channel);
-    if (picked === undefined) return false;
-    const address = addressOf(picked);
-    return this.#given.some(({ addresses }) =>
-      addresses.some((one) => experimental.subchannelAddressToString(one) === address),
-    );
-  }
-
   /** The listed instance to which the picker would send a call now. */
-  #proposal(channel: ChannelInstances): ServiceInstance | undefined {
+  #proposal(): ServiceInstance | undefined {
     const picked = this.#picker?.pick({ metadata: new Metadata(), extraPickInfo: {} });
-    return channel.at(picked?.subchannel?.getAddress() ?? '');
-  }
-
-  /** Each channel has a subset of its own, so that all instances get calls. A change moves at most one endpoint. */
-  #subsetOf({ instances }: ChannelInstances): readonly ServiceInstance[] {
-    if (this.#subsetKey === undefined) {
-      this.#subsetKey = String(Math.random());
-      const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
-      process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_GRPC_SUBSET' });
-    }
-    const hash = rendezvousHasher(this.#subsetKey);
-    const hashes = new Float64Array(instances.map(({ node, id }) => hash([node, id])));
-    const limit = hashes.toSorted()[innerEndpointsMax] ?? Infinity;
-    return instances.filter((_, at) => (hashes[at] as number) < limit);
+    return this.#channel?.at(picked?.subchannel?.getAddress() ?? '');
   }
 
   /** Wraps a subchannel to monitor its calls. `chosen` tells apart the instances that share an address. */

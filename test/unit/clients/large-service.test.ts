@@ -5,8 +5,8 @@ import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { Pool } from 'undici';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { innerEndpointsMax } from '../../../src/clients/grpc/balancer.ts';
 import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
+import { innerEndpointsMax, shortList } from '../../../src/clients/grpc/inner-balancer.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -16,6 +16,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
 const size = 1_100;
+const pickFirst = { loadBalancer: 'pick_first' } as const;
 const ignore = (): void => undefined;
 
 function largeRegistry(): FakeRegistry {
@@ -91,8 +92,14 @@ describe.each([{}, { loadBalancer: 'round_robin' }] as const)(
 it('gRPC channels with pick_first get stable subsets that differ, and each warns once', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(ignore);
   const registry = largeRegistry();
-  const a = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
-  const b = await channelOf(registry.asRegistry(), { loadBalancer: 'pick_first' });
+  // A channel shows its whole subset only while it finds no connection.
+  const open = async () => {
+    const channel = await channelOf(registry.asRegistry(), pickFirst, { answerOf: () => 'hangs' });
+    channel.created.length = 0;
+    await vi.advanceTimersByTimeAsync(shortList.timeoutMs);
+    return channel;
+  };
+  const [a, b] = [await open(), await open()];
   expect(a.created).toHaveLength(innerEndpointsMax);
   expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
   const used = new Set(a.created);
@@ -106,6 +113,128 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
   expect(warn).toHaveBeenCalledTimes(2);
 });
 
+describe('a gRPC channel with pick_first and a long list', () => {
+  const { CONNECTING, READY, TRANSIENT_FAILURE } = connectivityState;
+  const length = 5 * shortList.endpoints;
+  const [first, far] = [1_000, 1_000 + 2 * shortList.endpoints];
+  const only = (port: number) => new Set([`127.0.0.1:${port}`]);
+
+  async function scene(more: Parameters<typeof channelOf>[2]) {
+    const registry = new FakeRegistry();
+    registry.set(Array.from({ length }, (_, at) => instanceAt({ port: first + at })));
+    const channel = await channelOf(registry.asRegistry(), pickFirst, more);
+    await vi.advanceTimersByTimeAsync(shortList.timeoutMs - 1);
+    return { ...channel, registry };
+  }
+
+  it('creates few subchannels to move to the next instance, and none later', async () => {
+    const { registry, created, picked } = await scene({ answerOf: () => 'accepts' });
+    await vi.runAllTimersAsync();
+    registry.remove(first);
+    await vi.advanceTimersByTimeAsync(2);
+    expect(await picked(1)).toEqual(only(first + 1));
+    await vi.runAllTimersAsync();
+    expect(created).toHaveLength(2 * shortList.endpoints);
+  });
+
+  it('stays idle after it has lost its connection', async () => {
+    const { created, disconnect } = await scene({ answerOf: () => 'accepts' });
+    disconnect(`127.0.0.1:${first}`);
+    await vi.runAllTimersAsync();
+    expect(created).toHaveLength(shortList.endpoints);
+  });
+
+  it('fails no call while a later instance accepts, and then needs few subchannels again', async () => {
+    const { registry, created, states, picked } = await scene({
+      answerOf: (port) => (port < far ? 'refuses' : 'accepts'),
+    });
+    expect(await picked(1)).toEqual(only(far));
+    await vi.runAllTimersAsync();
+    expect(new Set(states)).toEqual(new Set([CONNECTING, READY]));
+    created.length = 0;
+    registry.set(registry.instances.filter(({ port }) => port > far));
+    await vi.runAllTimersAsync();
+    expect([created.length, await picked(1)]).toEqual([shortList.endpoints, only(far + 1)]);
+  });
+
+  it('leaves a deregistered instance although many others refuse', async () => {
+    const { registry, states, picked } = await scene({
+      answerOf: (port) => (port > first && port < far ? 'refuses' : 'accepts'),
+    });
+    await vi.runAllTimersAsync();
+    states.length = 0;
+    registry.remove(first);
+    await vi.advanceTimersByTimeAsync(shortList.timeoutMs - 1);
+    expect([await picked(1), new Set(states)]).toEqual([only(far), new Set([READY])]);
+  });
+
+  it('dials past many instances that never answer', async () => {
+    const { picked } = await scene({ answerOf: (port) => (port < far ? 'hangs' : 'accepts') });
+    await vi.runAllTimersAsync();
+    expect(await picked(1)).toEqual(only(far));
+  });
+
+  it('fails its calls when all instances refuse, also after a change', async () => {
+    const { registry, states } = await scene({ answerOf: () => 'refuses' });
+    await vi.runAllTimersAsync();
+    expect(states.splice(0).at(-1)).toBe(TRANSIENT_FAILURE);
+    registry.remove(first);
+    await vi.runAllTimersAsync();
+    expect(new Set(states)).toEqual(new Set([TRANSIENT_FAILURE]));
+  });
+
+  it('fails its calls at once when a service whose instances all refuse grows long', async () => {
+    const registry = new FakeRegistry();
+    registry.set([instanceAt({ port: first })]);
+    const { states } = await channelOf(registry.asRegistry(), pickFirst, {
+      answerOf: () => 'refuses',
+    });
+    await vi.runAllTimersAsync();
+    states.length = 0;
+    registry.set(Array.from({ length }, (_, at) => instanceAt({ port: first + at })));
+    await vi.runAllTimersAsync();
+    expect(new Set(states)).toEqual(new Set([TRANSIENT_FAILURE]));
+  });
+
+  it('keeps failing its calls if all instances have refused before the timeout', async () => {
+    const registry = new FakeRegistry();
+    registry.set(Array.from({ length: far - first }, (_, at) => instanceAt({ port: first + at })));
+    const { states } = await channelOf(registry.asRegistry(), pickFirst, {
+      answerOf: () => 'refuses',
+    });
+    await vi.runAllTimersAsync();
+    expect(states.lastIndexOf(CONNECTING)).toBeLessThan(states.indexOf(TRANSIENT_FAILURE));
+  });
+
+  it('connects again when the same instances return to an emptied service', async () => {
+    const { registry, picked } = await scene({});
+    for (const instances of [[], registry.instances]) {
+      registry.set(instances);
+      await vi.runAllTimersAsync();
+    }
+    expect(await picked(1)).toEqual(only(first));
+  });
+
+  it('dials nobody after its end', async () => {
+    const { registry, balancer, created, disconnect } = await scene({});
+    registry.remove(far);
+    await Promise.resolve();
+    disconnect(`127.0.0.1:${first}`);
+    balancer.destroy();
+    expect(vi.getTimerCount()).toBe(0);
+    await new Promise((resolve) => process.nextTick(resolve));
+    expect(created).toHaveLength(shortList.endpoints);
+  });
+
+  it('chooses among all instances with shuffleAddressList', async () => {
+    const config = { loadBalancingConfig: [{ pick_first: { shuffleAddressList: true } }] };
+    const channelOptions = { 'grpc.service_config': JSON.stringify(config) };
+    const { created } = await scene({ channelOptions });
+    expect(created).toHaveLength(shortList.endpoints);
+    expect(created.some((address) => address > `127.0.0.1:${far}`)).toBe(true);
+  });
+});
+
 it('a gRPC channel with pick_first does no work for a change while it keeps its instance', async () => {
   const registry = new FakeRegistry();
   registry.set([1, 2, 3].map((port) => instanceAt({ port })));
@@ -113,6 +242,7 @@ it('a gRPC channel with pick_first does no work for a change while it keeps its 
     loadBalancer: 'pick_first',
   });
   registry.remove(2);
+  expect(vi.getTimerCount()).toBe(0);
   await vi.runAllTimersAsync();
   expect([created.length, await picked(1)]).toEqual([3, new Set(['127.0.0.1:1'])]);
   registry.remove(1);
