@@ -102,7 +102,7 @@ export const callSections: Sections = {
     {
       seen: 'Each channel uses a random subset, and emits a process warning',
       bounds: {
-        'clients/grpc/balancer.ts': [
+        'clients/grpc/inner-balancer.ts': [
           '{innerEndpointsMax} instances for a gRPC channel that names a load balancer other than `round_robin`',
         ],
       },
