@@ -18,8 +18,8 @@ const { CONNECTING, IDLE, READY, TRANSIENT_FAILURE } = connectivityState;
 export const innerEndpointsMax = 1_024;
 
 /**
- * `pick_first` dials its endpoints in order, so it gets the rest only if these fail or take too long. It then starts
- * again, so the timeout is the most that a call can lose.
+ * `pick_first` dials its endpoints in order, so at first it gets only this many. If they all fail, or the timeout passes,
+ * it gets the whole list. The timeout is below the 250 ms after which `pick_first` would dial the next endpoint.
  */
 export const shortList = { endpoints: 64, timeoutMs: 200 } as const;
 
@@ -43,8 +43,11 @@ export class InnerBalancer {
   #given: readonly ServiceInstance[] = [];
   /** `pick_first` needs the latest list only once it has lost its connection. */
   #isPostponed = false;
+  /** Whether the balancer has only the short list. */
   #isShortened = false;
-  /** Set from a failed or slow attempt to connect until a successful one. */
+  /** The subchannels of the short list, by address. */
+  readonly #subchannels = new Map<string, experimental.SubchannelInterface>();
+  /** A failed or slow attempt to connect sets this, and a connection to a listed instance clears it. */
   #needsAll = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -55,8 +58,14 @@ export class InnerBalancer {
     this.#proposal = proposal;
     this.child = new experimental.ChildLoadBalancerHandler(
       experimental.createChildChannelControlHelper(helper, {
+        createSubchannel: (address, args) => {
+          const subchannel = helper.createSubchannel(address, args);
+          if (this.#isShortened) this.#subchannels.set(subchannel.getAddress(), subchannel);
+          return subchannel;
+        },
         updateState: (state, picker, error) => {
           this.#changed(state);
+          // Calls must not fail before the whole list has been tried.
           if (this.#isShortened && state === TRANSIENT_FAILURE)
             helper.updateState(CONNECTING, { pick: () => queued }, null);
           else helper.updateState(state, picker, error);
@@ -113,7 +122,7 @@ export class InnerBalancer {
 
   #giveAll(): void {
     this.#needsAll = true;
-    // After a failure, `pick_first` would fail all calls until it has a connection. A new one lets them wait.
+    // After a failure, `pick_first` would fail all calls until it has a connection. A new balancer lets them wait.
     if (this.#state === TRANSIENT_FAILURE) this.#destroyChild();
     this.#give();
   }
@@ -128,8 +137,17 @@ export class InnerBalancer {
     this.#isShortened = given.length < subset.length;
     if (given.length === before.length && given.every((one, at) => one === before[at])) return true;
     this.#given = given;
-    const endpoints = experimental.statusOrFromValue(given.map(endpointOf));
+    const ordered = this.#needsAll ? this.#dialledLast(given) : given;
+    this.#subchannels.clear();
+    const endpoints = experimental.statusOrFromValue(ordered.map(endpointOf));
     return this.child.updateAddressList(endpoints, config, options, note);
+  }
+
+  /** `pick_first` begins each list anew, and would wait again for an instance that it is already dialling. */
+  #dialledLast(instances: readonly ServiceInstance[]): readonly ServiceInstance[] {
+    const rankOf = (instance: ServiceInstance): number =>
+      Number(this.#subchannels.get(addressOf(instance))?.getConnectivityState() === CONNECTING);
+    return instances.toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 
   #subsetOf(instances: readonly ServiceInstance[]): readonly ServiceInstance[] {

@@ -13,7 +13,10 @@ export function encodedMember(member: Member): Uint8Array {
   return encodings.get(member) ?? encodeValue(memberShape, rpcMember(member));
 }
 
-/** Only for a member that never changes in place. A custom backend promises that for `members`, but not for its events. */
+/**
+ * Encodes a member and stores the result, so the member must never change in place. A custom backend promises that for
+ * `members`, but not for its events.
+ */
 export function cachedMember(member: Member): Uint8Array {
   const bytes = encodedMember(member);
   encodings.set(member, bytes);

@@ -200,7 +200,7 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
   ).pipe(
-    // A coalesced event can list thousands of members. Encoding them all only then would stall the thread.
+    // A coalesced event can list thousands of members. Encoding them all at once would stall the thread.
     tap(({ members }) => members.forEach(cachedMember)),
     coalesceMembers(),
     map(({ kind, members }) => ({ kind, members })),

@@ -168,6 +168,18 @@ describe('a gRPC channel with pick_first and a long list', () => {
     expect([await picked(1), new Set(states)]).toEqual([only(far), new Set([READY])]);
   });
 
+  it.each([1, 5])(
+    'passes %i silent instances as quickly as with the whole list',
+    async (silent) => {
+      const { picked } = await scene({
+        answerOf: (port) => (port < first + silent ? 'hangs' : 'accepts'),
+      });
+      // grpc-js dials the next address every 250 ms.
+      await vi.advanceTimersByTimeAsync(250 * silent + 1 - (shortList.timeoutMs - 1));
+      expect(await picked(1)).toEqual(only(first + silent));
+    },
+  );
+
   it('dials past many instances that never answer', async () => {
     const { picked } = await scene({ answerOf: (port) => (port < far ? 'hangs' : 'accepts') });
     await vi.runAllTimersAsync();
