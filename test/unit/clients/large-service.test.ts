@@ -6,7 +6,7 @@ import type { Pool } from 'undici';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { connectsPerTurnMax } from '../../../src/clients/grpc/connections.ts';
-import { innerEndpointsMax, shortList } from '../../../src/clients/grpc/inner-balancer.ts';
+import { innerEndpointsMax } from '../../../src/clients/grpc/inner-balancer.ts';
 import { InstancePools, poolsMax } from '../../../src/clients/undici/instance-pools.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -92,13 +92,8 @@ describe.each([{}, { loadBalancer: 'round_robin' }] as const)(
 it('gRPC channels with pick_first get stable subsets that differ, and each warns once', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(ignore);
   const registry = largeRegistry();
-  // A channel shows its whole subset only while it finds no connection.
-  const open = async () => {
-    const channel = await channelOf(registry.asRegistry(), pickFirst, { answerOf: () => 'hangs' });
-    channel.created.length = 0;
-    await vi.advanceTimersByTimeAsync(shortList.timeoutMs);
-    return channel;
-  };
+  // A channel follows each change only while it finds no connection.
+  const open = () => channelOf(registry.asRegistry(), pickFirst, { answerOf: () => 'hangs' });
   const [a, b] = [await open(), await open()];
   expect(a.created).toHaveLength(innerEndpointsMax);
   expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
@@ -115,46 +110,34 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
 
 describe('a gRPC channel with pick_first and a long list', () => {
   const { CONNECTING, READY, TRANSIENT_FAILURE } = connectivityState;
-  const length = 5 * shortList.endpoints;
-  const [first, far] = [1_000, 1_000 + 2 * shortList.endpoints];
+  const length = 320;
+  const [first, far] = [1_000, 1_128];
+  /** Time enough for all instances before `far` to refuse, which takes a millisecond each. */
+  const refusalsMs = 200;
   const only = (port: number) => new Set([`127.0.0.1:${port}`]);
 
   async function scene(more: Parameters<typeof channelOf>[2]) {
     const registry = new FakeRegistry();
     registry.set(Array.from({ length }, (_, at) => instanceAt({ port: first + at })));
     const channel = await channelOf(registry.asRegistry(), pickFirst, more);
-    await vi.advanceTimersByTimeAsync(shortList.timeoutMs - 1);
+    await vi.advanceTimersByTimeAsync(refusalsMs);
     return { ...channel, registry };
   }
-
-  it('creates few subchannels to move to the next instance, and none later', async () => {
-    const { registry, created, picked } = await scene({ answerOf: () => 'accepts' });
-    await vi.runAllTimersAsync();
-    registry.remove(first);
-    await vi.advanceTimersByTimeAsync(2);
-    expect(await picked(1)).toEqual(only(first + 1));
-    await vi.runAllTimersAsync();
-    expect(created).toHaveLength(2 * shortList.endpoints);
-  });
 
   it('stays idle after it has lost its connection', async () => {
     const { created, disconnect } = await scene({ answerOf: () => 'accepts' });
     disconnect(`127.0.0.1:${first}`);
     await vi.runAllTimersAsync();
-    expect(created).toHaveLength(shortList.endpoints);
+    expect(created).toHaveLength(length);
   });
 
-  it('fails no call while a later instance accepts, and then needs few subchannels again', async () => {
-    const { registry, created, states, picked } = await scene({
+  it('fails no call while a later instance accepts', async () => {
+    const { states, picked } = await scene({
       answerOf: (port) => (port < far ? 'refuses' : 'accepts'),
     });
     expect(await picked(1)).toEqual(only(far));
     await vi.runAllTimersAsync();
     expect(new Set(states)).toEqual(new Set([CONNECTING, READY]));
-    created.length = 0;
-    registry.set(registry.instances.filter(({ port }) => port > far));
-    await vi.runAllTimersAsync();
-    expect([created.length, await picked(1)]).toEqual([shortList.endpoints, only(far + 1)]);
   });
 
   it('leaves a deregistered instance although many others refuse', async () => {
@@ -164,21 +147,18 @@ describe('a gRPC channel with pick_first and a long list', () => {
     await vi.runAllTimersAsync();
     states.length = 0;
     registry.remove(first);
-    await vi.advanceTimersByTimeAsync(shortList.timeoutMs - 1);
+    await vi.advanceTimersByTimeAsync(refusalsMs);
     expect([await picked(1), new Set(states)]).toEqual([only(far), new Set([READY])]);
   });
 
-  it.each([1, 5])(
-    'passes %i silent instances as quickly as with the whole list',
-    async (silent) => {
-      const { picked } = await scene({
-        answerOf: (port) => (port < first + silent ? 'hangs' : 'accepts'),
-      });
-      // grpc-js dials the next address every 250 ms.
-      await vi.advanceTimersByTimeAsync(250 * silent + 1 - (shortList.timeoutMs - 1));
-      expect(await picked(1)).toEqual(only(first + silent));
-    },
-  );
+  it.each([1, 5])('passes %i silent instances in 250 ms each', async (silent) => {
+    const { picked } = await scene({
+      answerOf: (port) => (port < first + silent ? 'hangs' : 'accepts'),
+    });
+    // grpc-js dials the next address every 250 ms.
+    await vi.advanceTimersByTimeAsync(250 * silent + 1 - refusalsMs);
+    expect(await picked(1)).toEqual(only(first + silent));
+  });
 
   it('dials past many instances that never answer', async () => {
     const { picked } = await scene({ answerOf: (port) => (port < far ? 'hangs' : 'accepts') });
@@ -208,7 +188,7 @@ describe('a gRPC channel with pick_first and a long list', () => {
     expect(new Set(states)).toEqual(new Set([TRANSIENT_FAILURE]));
   });
 
-  it('keeps failing its calls if all instances have refused before the timeout', async () => {
+  it('keeps failing its calls once all instances have refused', async () => {
     const registry = new FakeRegistry();
     registry.set(Array.from({ length: far - first }, (_, at) => instanceAt({ port: first + at })));
     const { states } = await channelOf(registry.asRegistry(), pickFirst, {
@@ -235,15 +215,7 @@ describe('a gRPC channel with pick_first and a long list', () => {
     balancer.destroy();
     expect(vi.getTimerCount()).toBe(0);
     await new Promise((resolve) => process.nextTick(resolve));
-    expect(created).toHaveLength(shortList.endpoints);
-  });
-
-  it('chooses among all instances with shuffleAddressList', async () => {
-    const config = { loadBalancingConfig: [{ pick_first: { shuffleAddressList: true } }] };
-    const channelOptions = { 'grpc.service_config': JSON.stringify(config) };
-    const { created } = await scene({ channelOptions });
-    expect(created).toHaveLength(shortList.endpoints);
-    expect(created.some((address) => address > `127.0.0.1:${far}`)).toBe(true);
+    expect(created).toHaveLength(length);
   });
 });
 
