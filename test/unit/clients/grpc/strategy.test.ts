@@ -34,11 +34,14 @@ it.each([
   [{ strategy: 'weighted' }, 3],
   [{ strategy: 'random' }, 20],
   [{ loadBalancer: 'round_robin' }, 20],
-] as const)('with %j, a canary of 5 %% gets about %i of 60 calls', async (options, expected) => {
-  const servers = await Promise.all([2, 19, 19].map((weight, at) => start(`s${at}`, { weight })));
-  const client = clientOf(registryOf(servers), {}, 'log', options);
-  expect(Math.abs((await callsOfFirst(client, servers, 60)) - expected)).toBeLessThanOrEqual(2);
-});
+] as const)(
+  'with %j, a canary of 5 percent gets about %i of 60 calls',
+  async (options, expected) => {
+    const servers = await Promise.all([2, 19, 19].map((weight, at) => start(`s${at}`, { weight })));
+    const client = clientOf(registryOf(servers), {}, 'log', options);
+    expect(Math.abs((await callsOfFirst(client, servers, 60)) - expected)).toBeLessThanOrEqual(2);
+  },
+);
 
 it.each([status.UNAVAILABLE, status.RESOURCE_EXHAUSTED])(
   'an instance that answers with the status %i gets few calls',
