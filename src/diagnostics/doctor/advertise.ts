@@ -4,7 +4,7 @@ import type { PingFault } from '../../index.ts';
 import { isLoopback } from '../../model/address.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import type { Finding } from './examination.ts';
-import { visitors } from './peer-findings.ts';
+import { twoWayTests } from './peer-findings.ts';
 import type { PeerTest } from './peer-tests.ts';
 import { namesOf } from './words.ts';
 
@@ -55,8 +55,7 @@ export function advertiseFinding(
     ? `${address} is an address of this machine`
     : `${address} is none of this machine's addresses`;
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
-  const able = visitors(tests);
-  if (able.some(({ report }) => report.udp > 0)) {
+  if (twoWayTests(tests).some(({ report }) => report.udp > 0)) {
     // Other members reach this node, so the address works. The ping from this node to itself failed, but that is normal
     // if the router has no hairpin NAT.
     const text = `${whose}; this node does not reach itself there, but members do`;

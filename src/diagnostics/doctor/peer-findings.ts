@@ -17,8 +17,8 @@ export function peerFindings(tests: readonly PeerTest[], address: string): reado
     ...streams(tests),
     ...udpOut(tests),
     ...udpIn(tests),
-    ...silent(tests),
-    ...unable(tests),
+    ...noUdpReply(tests),
+    ...notDialledBack(tests),
   ];
 }
 
@@ -42,21 +42,21 @@ function tcpOut(tests: readonly PeerTest[]): Finding {
 }
 
 /** Returns the tests in which the other member also tested the opposite direction, towards this node. */
-export function visitors(tests: readonly PeerTest[]) {
+export function twoWayTests(tests: readonly PeerTest[]) {
   return tests.flatMap(({ name, out, report }) =>
     report === undefined || report.busy ? [] : [{ name, out, report }],
   );
 }
 
 function tcpIn(tests: readonly PeerTest[], address: string): readonly Finding[] {
-  const able = visitors(tests);
-  if (able.length === 0) return [];
-  const bad = able.filter(({ report }) => report.tcp !== '');
+  const dialledBack = twoWayTests(tests);
+  if (dialledBack.length === 0) return [];
+  const bad = dialledBack.filter(({ report }) => report.tcp !== '');
   const faults = listed(
     bad,
     ({ name, report }) => `${name} dialled ${report.dialled}: ${report.tcp}`,
   );
-  const text = `${goodOf(bad, able)} reach this node by TCP${faults}`;
+  const text = `${goodOf(bad, dialledBack)} reach this node by TCP${faults}`;
   if (bad.length === 0) return [{ check: 'tcp-in', verdict: 'ok', text }];
   const remedy = `let TCP through to ${address}, or advertise an address that they reach (-advertise)`;
   return [{ check: 'tcp-in', verdict: 'fail', text, remedy }];
@@ -67,7 +67,7 @@ function streams(tests: readonly PeerTest[]): readonly Finding[] {
   const out = tests.flatMap(({ name, out: { stream } }) =>
     stream === undefined ? [] : [`to ${name}: ${stream.text}`],
   );
-  const back = visitors(tests).flatMap(({ name, report }) =>
+  const back = twoWayTests(tests).flatMap(({ name, report }) =>
     report.stream === '' ? [] : [`from ${name}: ${report.stream}`],
   );
   const all = [...out, ...back];
@@ -80,37 +80,41 @@ function streams(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check: 'tcp-stream', verdict: 'fail', text, remedy }];
 }
 
-const openUdp =
+const udpRemedy =
   'let UDP through both ways between here and the gossip port of those members; a firewall or NAT may pass it in one direction only';
 
 function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-out';
-  const known = tests.filter(({ out, report }) => out.udp > 0 || isAble(report));
-  if (known.length === 0) return [];
-  const deaf = known.filter(({ out, report }) => out.udp === 0 && report?.hears === false);
-  const paths = known.map(({ name, out }) => pathOf(name, out));
-  const clipped = paths.filter(isClipped);
-  if (deaf.length === 0 && clipped.length > 0) return [tooLarge(check, clipped, 'to')];
-  const faults = listed(deaf, ({ name, out }) => `${name} at ${out.dialled} does not`);
-  const text = `${goodOf(deaf, known)} hear this node by UDP${sizeText(paths)}${faults}`;
-  if (deaf.length === 0) return [{ check, verdict: 'ok', text }];
-  return [{ check, verdict: 'fail', text, remedy: openUdp }];
+  const conclusive = tests.filter(({ out, report }) => out.udp > 0 || hasDialledBack(report));
+  if (conclusive.length === 0) return [];
+  const notReceiving = conclusive.filter(
+    ({ out, report }) => out.udp === 0 && report?.hears === false,
+  );
+  const paths = conclusive.map(({ name, out }) => pathOf(name, out));
+  const lowMtuPaths = paths.filter(losesLargePackets);
+  if (notReceiving.length === 0 && lowMtuPaths.length > 0)
+    return [tooLarge(check, lowMtuPaths, 'to')];
+  const faults = listed(notReceiving, ({ name, out }) => `${name} at ${out.dialled} does not`);
+  const text = `${goodOf(notReceiving, conclusive)} hear this node by UDP${sizeText(paths)}${faults}`;
+  if (notReceiving.length === 0) return [{ check, verdict: 'ok', text }];
+  return [{ check, verdict: 'fail', text, remedy: udpRemedy }];
 }
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
   // An ack proves that inbound UDP works. Without an ack, either the ping or the ack was lost. So a missing ack counts
   // as an inbound fault only if the member confirms that it receives this node's packets.
-  const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
-  if (known.length === 0) return [];
-  const unheard = known.filter(({ out }) => out.udp === 0);
-  const paths = visitors(known).map(({ name, report }) => pathOf(name, report));
-  const clipped = paths.filter(isClipped);
-  if (unheard.length === 0 && clipped.length > 0) return [tooLarge(check, clipped, 'from')];
-  const faults = listed(unheard, ({ name, out }) => `${name} at ${out.dialled} is not`);
-  const text = `${goodOf(unheard, known)} are heard by UDP${sizeText(paths)}${faults}`;
-  if (unheard.length === 0) return [{ check, verdict: 'ok', text }];
-  return [{ check, verdict: 'fail', text, remedy: openUdp }];
+  const conclusive = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
+  if (conclusive.length === 0) return [];
+  const withoutAck = conclusive.filter(({ out }) => out.udp === 0);
+  const paths = twoWayTests(conclusive).map(({ name, report }) => pathOf(name, report));
+  const lowMtuPaths = paths.filter(losesLargePackets);
+  if (withoutAck.length === 0 && lowMtuPaths.length > 0)
+    return [tooLarge(check, lowMtuPaths, 'from')];
+  const faults = listed(withoutAck, ({ name, out }) => `${name} at ${out.dialled} is not`);
+  const text = `${goodOf(withoutAck, conclusive)} are heard by UDP${sizeText(paths)}${faults}`;
+  if (withoutAck.length === 0) return [{ check, verdict: 'ok', text }];
+  return [{ check, verdict: 'fail', text, remedy: udpRemedy }];
 }
 
 /** The largest UDP packet that has passed between this node and a member, and the largest that the sender uses. */
@@ -124,7 +128,7 @@ function pathOf(name: string, { udp, udpInUse }: Pick<Reachability, 'udp' | 'udp
   return { name, passed: udp, inUse: udpInUse ?? packetBytesDefault };
 }
 
-function isClipped({ passed, inUse }: Path): boolean {
+function losesLargePackets({ passed, inUse }: Path): boolean {
   return passed > 0 && passed < inUse;
 }
 
@@ -135,13 +139,13 @@ function sizeText(paths: readonly Path[]): string {
     : `, with packets of ${Math.min(...sizes).toLocaleString('en')} bytes`;
 }
 
-function isAble(report: PeerTest['report']): boolean {
+function hasDialledBack(report: PeerTest['report']): boolean {
   return report !== undefined && !report.busy;
 }
 
-function tooLarge(check: string, clipped: readonly Path[], way: 'from' | 'to'): Finding {
-  const lost = Math.min(...clipped.map(({ inUse }) => inUse));
-  const passed = Math.min(...clipped.map((path) => path.passed));
+function tooLarge(check: string, lowMtuPaths: readonly Path[], way: 'from' | 'to'): Finding {
+  const lost = Math.min(...lowMtuPaths.map(({ inUse }) => inUse));
+  const passed = Math.min(...lowMtuPaths.map((path) => path.passed));
   const setting = 'packet_bytes_max';
   const lower =
     passed < packetBytesHardMin
@@ -150,28 +154,28 @@ function tooLarge(check: string, clipped: readonly Path[], way: 'from' | 'to'): 
   return {
     check,
     verdict: 'fail',
-    text: `only small UDP packets come through ${way} ${namesOf(clipped)}: those of ${lost.toLocaleString('en')} bytes are lost`,
+    text: `only small UDP packets come through ${way} ${namesOf(lowMtuPaths)}: those of ${lost.toLocaleString('en')} bytes are lost`,
     remedy: `raise the MTU of the route (tunnels, VPNs), or let fragments through; ${lower}`,
   };
 }
 
 /** Reports members that answered no UDP ping. Either the pings or the acks may have been lost. */
-function silent(tests: readonly PeerTest[]): readonly Finding[] {
-  const bad = tests.filter(({ out, report }) => out.udp === 0 && !isAble(report));
+function noUdpReply(tests: readonly PeerTest[]): readonly Finding[] {
+  const bad = tests.filter(({ out, report }) => out.udp === 0 && !hasDialledBack(report));
   if (bad.length === 0) return [];
   const hasTcp = bad.some(({ out }) => out.tcp === '');
   const faults = listed(bad, ({ name, out }) => `${name} at ${out.dialled}`);
   const text = `nothing comes back by UDP from ${bad.length} of ${tests.length} members tried${faults}`;
   const remedy = hasTcp
-    ? `${openUdp}. folkmoot doctor on those members tells whether they hear this one`
+    ? `${udpRemedy}. folkmoot doctor on those members tells whether they hear this one`
     : 'check that those members are still running, and that there is a route to them';
   return [{ check: 'udp', verdict: 'fail', text, remedy }];
 }
 
 /** Lists the members that answer pings but did not test the opposite direction. The finding is only a note. */
-function unable(tests: readonly PeerTest[]): readonly Finding[] {
-  const heard = tests.filter(({ out, report }) => out.udp > 0 && !isAble(report));
-  if (heard.length === 0) return [];
-  const text = `${namesOf(heard)} did not dial back: only Folkmoot agents can, and only for a few nodes at a time. Their acks arrive, but TCP and large packets from them were not tested`;
+function notDialledBack(tests: readonly PeerTest[]): readonly Finding[] {
+  const oneWay = tests.filter(({ out, report }) => out.udp > 0 && !hasDialledBack(report));
+  if (oneWay.length === 0) return [];
+  const text = `${namesOf(oneWay)} did not dial back: only Folkmoot agents can, and only for a few nodes at a time. Their acks arrive, but TCP and large packets from them were not tested`;
   return [{ check: 'visits', verdict: 'ok', text }];
 }
