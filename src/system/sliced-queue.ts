@@ -1,16 +1,26 @@
-/** Runs jobs in order on the main thread. Long jobs are split into slices, so that the event loop stays responsive. */
+/** Runs jobs in order. Long jobs are split into slices, so that the event loop stays responsive. */
 
 import { inNextTurn } from './next-turn.ts';
 
 /** A job for the queue, written as a generator. The queue can pause the job at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** Maximum time that jobs may run in one event loop tick, measured from the first `yield` in that tick. */
-const sliceMs = 5;
-
 export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];
+  readonly #sliceMs: number;
+  readonly #now: () => number;
   #sliceEndsAt: number | undefined;
+
+  /** Jobs may run for `sliceMs` in one event loop tick, measured from the first `yield` or from the end of a pause. */
+  constructor(sliceMs = 5, now = (): number => performance.now()) {
+    this.#sliceMs = sliceMs;
+    this.#now = now;
+  }
+
+  /** The number of jobs that have not ended. */
+  get size(): number {
+    return this.#jobs.length;
+  }
 
   /** Queues a job, and starts it if the queue was empty. An error in a job is rethrown, but later jobs still run. */
   add(job: SlicedJob): void {
@@ -28,7 +38,7 @@ export class SlicedQueue {
     for (let job = this.#jobs[0]; job !== undefined; job = this.#jobs[0]) {
       try {
         if (job.next().done === true) this.#jobs.shift();
-        else if (performance.now() > this.#beginSlice()) return;
+        else if (this.#now() > this.#beginSlice()) return;
       } catch (error) {
         this.#jobs.shift();
         this.#beginSlice();
@@ -42,9 +52,10 @@ export class SlicedQueue {
     if (this.#sliceEndsAt !== undefined) return this.#sliceEndsAt;
     inNextTurn(() => {
       this.#sliceEndsAt = undefined;
+      if (this.#jobs.length > 0) this.#beginSlice();
       this.#run();
     });
-    this.#sliceEndsAt = performance.now() + sliceMs;
+    this.#sliceEndsAt = this.#now() + this.#sliceMs;
     return this.#sliceEndsAt;
   }
 }

@@ -5,6 +5,8 @@ import type { Input } from '../../core/input.ts';
 import type { Output } from '../../core/output.ts';
 import type { Address } from '../../model/address.ts';
 import type { StreamMessage } from '../../model/message.ts';
+import { SlicedQueue } from '../../system/sliced-queue.ts';
+import type { SlicedJob } from '../../system/sliced-queue.ts';
 import { limits } from '../../wire/limits.ts';
 import type { Security } from '../../wire/security.ts';
 import { StreamReader } from '../../wire/stream.ts';
@@ -13,13 +15,18 @@ import type { DriverTally } from '../driver-tally.ts';
 import { sealed } from './sealed.ts';
 import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
-import { TickBudget } from './tick-budget.ts';
 
 /** Maximum number of incoming streams that may be open at the same time, in any state. */
 export const streamsMax = 256;
 
 /** Maximum number of bytes buffered for incomplete requests, over all streams. */
 export const requestBytesMax = 64 * 1024 * 1024;
+
+/** Maximum time spent on decoding requests in each event loop tick. Even a small request can be slow to decode. */
+export const decodingSliceMs = 20;
+
+/** Maximum number of chunks that may wait to be decoded, over all streams. */
+export const chunksWaitingMax = 16_384;
 
 type ReplyOutput = Extract<Output, { kind: 'stream-reply' }>;
 
@@ -39,8 +46,7 @@ export interface StreamServerOptions {
 export class StreamServer {
   readonly #options: StreamServerOptions;
   readonly #streams = new Map<number, Stream>();
-  /** Limits the time spent on decoding requests in each event loop tick. Even a small request can be slow to decode. */
-  readonly #budget: TickBudget;
+  readonly #queue: SlicedQueue;
   /** Caches encoded replies, because nodes that join at the same time get the same reply. */
   readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
   #nextStream = 1;
@@ -48,7 +54,7 @@ export class StreamServer {
 
   constructor(options: StreamServerOptions) {
     this.#options = options;
-    this.#budget = new TickBudget(() => options.now());
+    this.#queue = new SlicedQueue(decodingSliceMs, () => options.now());
   }
 
   /** The number of streams accepted so far. */
@@ -133,7 +139,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // Check the size here, because `StreamReader` cannot count the chunks that still wait in the `#budget` queue.
+    // Check the size here, because `StreamReader` cannot count the chunks that still wait in the queue.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -151,16 +157,23 @@ export class StreamServer {
 
   /** Removes a closed stream. The removal is queued, so that the chunks already in the queue are read first. */
   #closed(stream: Stream): void {
-    if (!this.#budget.run(() => this.#forget(stream))) this.#forget(stream);
+    if (!this.#enqueue(() => this.#forget(stream))) this.#forget(stream);
   }
 
   #read(stream: Stream, read: () => StreamRead): void {
-    const hasCapacity = this.#budget.run(() => {
+    const hasCapacity = this.#enqueue(() => {
       if (stream.isReading) this.#take(stream, read());
     });
     if (hasCapacity) return;
     this.#options.countDrop('overload');
     this.#drop(stream);
+  }
+
+  /** Returns `false` if the queue is full. */
+  #enqueue(work: () => void): boolean {
+    if (this.#queue.size >= chunksWaitingMax) return false;
+    this.#queue.add(jobOf(work));
+    return true;
   }
 
   #take(stream: Stream, read: StreamRead): void {
@@ -211,6 +224,12 @@ export class StreamServer {
   #forget(stream: Stream): void {
     if (this.#streams.delete(stream.id)) this.#stopReading(stream);
   }
+}
+
+/** Yields first, so that the work waits if the slice is used up. */
+function* jobOf(work: () => void): SlicedJob {
+  yield;
+  work();
 }
 
 class Stream {
