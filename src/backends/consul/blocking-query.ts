@@ -3,6 +3,7 @@
  * documentation: start over if the index decreases, never block on an index below 1, and limit the request rate.
  */
 
+import { TokenBucket } from '../../model/token-bucket.ts';
 import type { ConsulAnswer } from './consul-client.ts';
 
 /** Maximum number of responses in a burst, before the rate limit applies. */
@@ -23,11 +24,7 @@ export interface BlockingQuery {
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = { index: 0, text: '' };
-  /**
-   * The clock of the rate limiter. Each response moves this clock forward by `pacedMs`. The loop pauses when this clock
-   * is more than `answersAtOnceMax * pacedMs` ahead of the real time.
-   */
-  let dueAt = now();
+  const budget = new TokenBucket({ perSecond: 1_000 / pacedMs, burst: answersAtOnceMax }, now());
   for (;;) {
     const answer = await ask(index);
     const isBack = answer.index < last.index;
@@ -36,8 +33,8 @@ export async function followQuery({ ask, take, now, pause }: BlockingQuery): Pro
       take(answer, isBack);
     index = index > 0 && isBack ? 0 : Math.max(1, answer.index);
     last = answer;
-    dueAt = Math.max(dueAt, now()) + pacedMs;
-    const aheadMs = dueAt - now() - answersAtOnceMax * pacedMs;
-    if (aheadMs > 0) await pause(aheadMs);
+    budget.spend(1, now());
+    const debtMs = budget.waitMs(0, now());
+    if (debtMs > 0) await pause(debtMs);
   }
 }

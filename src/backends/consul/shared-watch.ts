@@ -7,20 +7,21 @@
 
 import { TooLargeError } from '../http-answers.ts';
 import { nameKey } from '../../model/service.ts';
+import { TokenBucket } from '../../model/token-bucket.ts';
 import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
 /**
- * The rate limit of the reads that refresh all services, as a token bucket. It gains a token every `tokenMs`. The
- * burst lets a single change arrive at once, and the rate bounds what a busy datacenter costs.
+ * The rate limit of the reads that refresh all services. The burst lets a single change arrive at once, and the rate
+ * bounds what a busy datacenter costs.
  */
-export const refreshLimit = { tokenMs: 20, tokensMax: 200 };
+export const refreshLimit = { perSecond: 50, burst: 200 };
 
 /** Maximum length of the list of names in a filter. The filter is part of a URL, and servers reject long URLs. */
 const filterLengthMax = 2_000;
 
-export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'client' | 'pause'> {
+export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'client' | 'now' | 'pause'> {
   readonly queries: CatalogQueries;
   readonly signal: AbortSignal;
   /** The services that the user chose to follow. If set, the query for health checks is limited to these services. */
@@ -51,11 +52,12 @@ export class SharedWatch {
   readonly #due = new Set<string>();
   readonly #waiting = new Set<string>();
   readonly #reading = new Set<string>();
-  #tokens = refreshLimit.tokensMax;
-  #isRefilling = false;
+  readonly #budget: TokenBucket;
+  #awaitsToken = false;
 
   constructor(options: SharedWatchOptions) {
     this.#options = options;
+    this.#budget = new TokenBucket(refreshLimit, options.now());
     this.#followNodes().catch(options.failed);
     // Also read all services periodically. A change of the token's permissions, for example, wakes no query.
     this.#sweepEvery(waitMs).catch(options.failed);
@@ -122,19 +124,22 @@ export class SharedWatch {
   }
 
   #run(): void {
-    const { readsMax, failed } = this.#options;
+    const { client, readsMax, now, failed } = this.#options;
     // Wait for the first response to the health check query. That response is the baseline for detecting changes.
     // If a service were read earlier, a change to its checks could go unnoticed.
     if (this.#fingerprints === undefined) return;
     for (const names of [this.#due, this.#waiting]) {
       const isLimited = names === this.#waiting;
       for (const name of names) {
-        if (this.#reading.size >= readsMax || (isLimited && this.#tokens === 0)) return;
+        if (this.#reading.size >= readsMax) return;
+        const tokens = this.#budget.available(now());
+        if (isLimited && tokens < 1) return void this.#runAtNextToken().catch(failed);
         if (this.#reading.has(name)) continue;
         this.#due.delete(name);
         this.#waiting.delete(name);
         if (!this.#nodes.has(name)) continue;
-        if (isLimited) this.#spendToken().catch(failed);
+        // All programs of a machine share their agent's rate limit, so a burst would make their requests fail.
+        if (isLimited) this.#budget.spend(client.isRateLimited ? tokens : 1, now());
         this.#read(name).catch(failed);
       }
     }
@@ -151,20 +156,13 @@ export class SharedWatch {
     this.#run();
   }
 
-  /** Takes a token. Then refills the bucket, unless an earlier call still does. */
-  async #spendToken(): Promise<void> {
-    const { client, pause, signal } = this.#options;
-    const { tokenMs, tokensMax } = refreshLimit;
-    // All programs of a machine share their agent's rate limit, so a burst would make their requests fail.
-    this.#tokens = client.isRateLimited ? 0 : this.#tokens - 1;
-    if (this.#isRefilling) return;
-    this.#isRefilling = true;
-    while (this.#tokens < tokensMax) {
-      await pause(tokenMs, signal);
-      this.#tokens += 1;
-      this.#run();
-    }
-    this.#isRefilling = false;
+  async #runAtNextToken(): Promise<void> {
+    const { now, pause, signal } = this.#options;
+    if (this.#awaitsToken) return;
+    this.#awaitsToken = true;
+    await pause(Math.ceil(this.#budget.waitMs(1, now())), signal);
+    this.#awaitsToken = false;
+    this.#run();
   }
 }
 

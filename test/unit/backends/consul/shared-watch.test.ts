@@ -13,13 +13,15 @@ import type {
 import { ServiceWatches } from '../../../../src/backends/consul/service-watches.ts';
 import { refreshLimit } from '../../../../src/backends/consul/shared-watch.ts';
 
-const { tokenMs, tokensMax } = refreshLimit;
+const tokenMs = 1_000 / refreshLimit.perSecond;
+const tokensMax = refreshLimit.burst;
 
 /** Follows `s0`, `s1` and so on. Plain reads get an empty list with index 100. The test answers blocking ones. */
 async function follow(count: number) {
   const blocked = new Map<string, (answer: ConsulAnswer) => void>();
   const reads: string[] = [];
   const ticks: (() => void)[] = [];
+  let now = 0;
   const send = async ({ path, query }: ConsulRequest): Promise<ConsulAnswer> => {
     if (query?.['index'] !== undefined) {
       return new Promise((resolve) => blocked.set(path.join('/'), resolve));
@@ -39,7 +41,7 @@ async function follow(count: number) {
     services: Array.from({ length: count }, (_, index) => `s${index}`),
     ttlMs: 15_000,
     connectionsMax: 8,
-    now: () => 0,
+    now: () => now,
     pause: (ms) => new Promise((resolve) => ms === tokenMs && ticks.push(resolve)),
     failed,
   }).start();
@@ -48,6 +50,7 @@ async function follow(count: number) {
   return {
     client,
     reads,
+    ticks,
     restarted,
     answer: async (path: string, index: number, list: readonly object[] = []) => {
       blocked.get(path)!({ status: 200, index, text: JSON.stringify(list) });
@@ -56,6 +59,7 @@ async function follow(count: number) {
     /** Lets the time for so many tokens pass. */
     tick: async (tokens: number) => {
       for (let at = 0; at < tokens; at += 1) {
+        now += tokenMs;
         for (const resolve of ticks.splice(0)) resolve();
         await turn();
       }
@@ -104,9 +108,10 @@ describe('after a registration, a reader of many names', () => {
   });
 
   it('keeps its rate limit, and yet reaches every service', async () => {
-    const { answer, reads, tick } = await follow(tokensMax + 10);
+    const { answer, reads, tick, ticks } = await follow(tokensMax + 10);
     for (const index of [101, 102, 103]) await answer('catalog/services', index);
     expect(reads).toHaveLength(tokensMax);
+    expect(ticks).toHaveLength(1);
     await tick(10);
     expect([reads.length, new Set(reads).size]).toEqual([tokensMax + 10, tokensMax + 10]);
   });
