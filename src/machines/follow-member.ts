@@ -3,9 +3,11 @@
 import { assign, enqueueActions, fromCallback, setup } from 'xstate';
 import type {
   ActorRefFromLogic,
+  AnyStateMachine,
   CallbackActorLogic,
   MetaObject,
   NonReducibleUnknown,
+  Snapshot,
   StateMachine,
 } from 'xstate';
 import { isObject } from '../model/is-object.ts';
@@ -15,7 +17,7 @@ import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 import { checkNode } from './followed-node.ts';
 import type { FollowedNode } from './followed-node.ts';
-import { restored, withRestoredContext } from './restored.ts';
+import { active, restored, withRestoredSnapshot } from './restored.ts';
 import type { RestoredLogic } from './restored.ts';
 import { storedMember } from './stored-member.ts';
 
@@ -134,7 +136,7 @@ export function followMember(
  * change is also emitted as an event that is named after the new state.
  *
  * Add your own actions with `provide`. For example, `onSuspect` runs when the state `suspect` is entered. The machine
- * ends in the state `closed` when the node is shut down.
+ * ends in the state `closed` when the node is shut down. If you restore it from that state, it follows the new node.
  *
  * @example
  * ```ts
@@ -202,11 +204,34 @@ export function followMember(node: FollowedNode, name?: string): unknown {
       },
     })
     .provide({ actors: { news: newsOf(node, name) } });
-  return withRestoredContext(machine, ({ member, change, ...input }) => ({
-    ...input,
-    member: member && storedMember(member),
-    change: change && { ...change, member: storedMember(change.member) },
-  }));
+  return withRestoredSnapshot(machine, (snapshot) => resumed(machine, snapshot));
+}
+
+/**
+ * Builds a running snapshot from the stored context alone, so that a follower that was stored as `closed` follows the
+ * new node. This must not throw, because XState neither starts nor reports a child whose restore throws.
+ */
+function resumed(machine: AnyStateMachine, stored: Snapshot<unknown>): Snapshot<unknown> {
+  const context =
+    isObject(stored) && 'context' in stored && isObject(stored.context) ? stored.context : {};
+  const member = storedMember(context['member']);
+  const value = lifecycleStateOf(member);
+  const children = machine.root.invoke.map(({ id, src }) => [
+    id,
+    { src, snapshot: { ...active, input: member } },
+  ]);
+  const parts = {
+    value,
+    context: { ...context, member, change: storedChange(context['change'], value) },
+    children: Object.fromEntries(children),
+  };
+  return { ...active, ...parts };
+}
+
+function storedChange(stored: unknown, to: LifecycleState): object | undefined {
+  if (!isObject(stored) || stored['to'] !== to) return undefined;
+  const member = storedMember(stored['member']);
+  return member && { ...stored, member };
 }
 
 /** @throws FolkmootError `ERR_OPTION`. */
@@ -259,7 +284,12 @@ function newsOf(node: FollowedNode, fixedName: string | undefined) {
     // After a restore, this actor's input is still that of its first start. The follower's context is current.
     const context: FollowedMemberContext & FollowedMemberInput =
       self._parent?.getSnapshot().context;
-    const name = fixedName ?? context.name;
+    const name =
+      fixedName ??
+      string("The stored snapshot lacks the member's name. Start a new follower.")(
+        'context.name',
+        context.name,
+      );
     const report = (event: FollowedMemberEvent): void => sendBack(event);
     const member = node.members.get(name);
     if (member !== context.member) report({ type: 'found', member });

@@ -17,6 +17,7 @@ import { isLive, lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState } from '../model/status-change.ts';
 import { checkNode } from './followed-node.ts';
 import type { FollowedNode } from './followed-node.ts';
+import { active } from './restored.ts';
 import { changedMember, storedMember } from './stored-member.ts';
 
 /** A member has entered a state of the lifecycle. */
@@ -114,11 +115,15 @@ export function followMembers(node: FollowedNode): MembersLogic {
       ...active,
       members: [...(snapshot as Running).heard.values()],
     }),
-    restoreSnapshot: (snapshot) => running((snapshot as Stored).members.map(storedMember)),
+    restoreSnapshot: (snapshot) => {
+      // This must not throw, because XState neither starts nor reports a child whose restore throws.
+      const { members } = snapshot as { readonly members?: unknown };
+      return running(
+        Array.isArray(members) ? members.flatMap((each) => storedMember(each) ?? []) : [],
+      );
+    },
   };
 }
-
-const active = { status: 'active', output: undefined, error: undefined } as const;
 
 function running(members: readonly Member[]): Running {
   return { ...active, heard: new Map(members.map((member) => [member.name, member])) };

@@ -1,7 +1,7 @@
 /** Each exported machine goes on from a persisted snapshot, in each of its states. */
 
 import { describe, expect, it } from 'vitest';
-import { createActor, fromPromise } from 'xstate';
+import { createActor, fromPromise, setup } from 'xstate';
 import type { AnyStateMachine, Snapshot } from 'xstate';
 
 import * as machines from '../../../src/machines/index.ts';
@@ -110,6 +110,30 @@ describe('a restored follower of a member', () => {
     expect(actor.getSnapshot().context.member).toBe(view.members.get('web'));
     view.close();
     expect(actor.getSnapshot().value).toBe('closed');
+  });
+
+  it('follows the new node if it was stored as closed', () => {
+    const [before, after] = [new MemberView(), new MemberView()];
+    for (const view of [before, after]) view.apply(arrival());
+    const first = createActor(followMember(before, 'web')).start();
+    before.close();
+    expect(stored(first)).toMatchObject({ status: 'done', value: 'closed' });
+    const actor = createActor(followMember(after, 'web'), { snapshot: stored(first) }).start();
+    expect(actor.getSnapshot().value).toBe('alive');
+    after.apply([fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' })]);
+    expect(actor.getSnapshot().value).toBe('suspect');
+  });
+
+  it('gives its parent an error if the snapshot has lost the name from its input', () => {
+    const machine = setup({ actors: { member: followMember(new MemberView()) } }).createMachine({
+      invoke: { src: 'member', input: { name: 'web' } },
+    });
+    const json = JSON.stringify(stored(createActor(machine).start()));
+    const actor = createActor(machine, { snapshot: JSON.parse(json.replace('"name":"web"', '')) });
+    const errors: unknown[] = [];
+    actor.subscribe({ error: (error) => errors.push(error) });
+    actor.start();
+    expect(errors).toMatchObject([{ code: 'ERR_OPTION' }]);
   });
 
   it('has typed members in every snapshot, however often it passes through JSON', () => {
