@@ -20,7 +20,10 @@ function durable(file, machine) {
 
 const cluster = await startCluster({ nodes: 6, seed: 1 }, async (node) => {
   if (node.name !== 'n6') return undefined;
-  const scheduler = durable('jobs', schedulerOf(node));
+  const scheduler = durable(
+    'jobs',
+    schedulerOf(node, () => {}),
+  );
   await node.ready();
   const watcher = watcherOf(node, (name) => seen.alerts.push(name));
   return { scheduler, watcher: durable('watched', watcher) };
@@ -31,7 +34,7 @@ async function look(step) {
   seen[step] = cluster.apps
     .get('n6')
     .scheduler.getSnapshot()
-    .context.jobs.map(({ worker }) => worker);
+    .context.jobs.map(({ worker }) => worker.name);
 }
 
 await cluster.call('n6', ({ scheduler, watcher }) => {

@@ -22,6 +22,7 @@ function projectWith(xstate: string): string {
     });
   symlinkSync(join(root, 'node_modules', xstate), join(project, 'node_modules/xstate'));
   cpSync(new URL('machines-story.mjs', import.meta.url), join(project, 'story.mjs'));
+  cpSync(new URL('machines-scenes.mjs', import.meta.url), join(project, 'scenes.mjs'));
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(project, 'tsconfig.json'), '{ "extends": "../../tsconfig.base.json" }');
   for (const [index, code] of programs.entries()) writeFileSync(join(project, `${index}.ts`), code);
@@ -61,5 +62,33 @@ it.each(['xstate-oldest', 'xstate'])(
       before = seen[step];
     }
     expect(seen.alerts).toEqual(['n3', 'n4']);
+  },
+);
+
+it.each(['xstate-oldest', 'xstate'])(
+  'with %s, the machines stay right after a deploy, a reap, a damaged snapshot and a worker’s restart',
+  (xstate) => {
+    const project = projectWith(xstate);
+    run(project, join(root, 'node_modules/typescript/bin/tsc'), '--noCheck');
+    const { alerts, workers, sent } = JSON.parse(run(project, 'scenes.mjs', './0.js', './1.js'));
+    // The steps are in parentheses, and each bare `b` is an alert.
+    expect(alerts).toEqual([
+      '(stop a) (restart a) (crash b) b',
+      '(stop a) (restart a) (stop a) (restart a) (crash b) b',
+      '(stop b) (reap)',
+      '(crash b) b (reap) (restart b) (crash b) b',
+      '(stop b) (stop a) (restart a)',
+      '(crash b) b (stop a) (restart a)',
+      '(stop a) (crash b) (restart a) b',
+    ]);
+    expect(workers).toEqual(['a c', 'a c']);
+    const lostJob = sent.slice(0, 3).find((line: string) => line.endsWith('to b'));
+    expect(sent.slice(3)).toEqual([
+      '(crash a)',
+      '(crash b)',
+      '(restart b)',
+      '(restart a)',
+      lostJob,
+    ]);
   },
 );
