@@ -1,4 +1,4 @@
-/** The report of `npm run test:property`: the titles of the properties that held, by topic. */
+/** The reports of `npm run test:property`: a summary that fits one screen, and the list of all guarantees that held. */
 
 /** Each heading with the beginnings of its paths in `test/property`, in the order of the report. */
 const topics = {
@@ -26,8 +26,8 @@ const topics = {
 /** Tests whose titles differ only in a final parenthesis check one guarantee. */
 const guaranteeOf = (title) => title.replace(/ \(.*\)$/, '');
 
-/** Returns the lines of the report. A guarantee is left out if any of its tests has failed. */
-export function guaranteesOf(passes, failures) {
+/** Returns the topics with their guarantees and cases. A guarantee is left out if any of its tests has failed. */
+function topicsOf(passes, failures) {
   const broken = new Set(failures.map(({ name }) => guaranteeOf(name)));
   const unlisted = new Set(
     passes
@@ -35,14 +35,54 @@ export function guaranteesOf(passes, failures) {
       .toSorted((one, other) => one.file.localeCompare(other.file)),
   );
   return Object.entries(topics).flatMap(([heading, paths]) => {
-    const lines = new Set();
+    const guarantees = new Set();
+    let cases = 0;
     for (const path of paths) {
       for (const pass of unlisted) {
         if (!pass.file.startsWith(`test/property/${path}`)) continue;
         unlisted.delete(pass);
-        lines.add(`  ✓ ${guaranteeOf(pass.title.replaceAll(' > ', ' '))}`);
+        guarantees.add(guaranteeOf(pass.title.replaceAll(' > ', ' ')));
+        cases += pass.cases ?? 0;
       }
     }
-    return lines.size === 0 ? [] : ['', heading, ...lines];
+    return guarantees.size === 0 ? [] : [{ heading, guarantees: [...guarantees], cases }];
   });
+}
+
+/** Returns the lines of the whole list. */
+export function guaranteesOf(passes, failures) {
+  return topicsOf(passes, failures).flatMap(({ heading, guarantees }) => [
+    '',
+    heading,
+    ...guarantees.map((guarantee) => `  ✓ ${guarantee}`),
+  ]);
+}
+
+/** Returns the lines of the summary. `skipReasons` has one entry for each skipped test. */
+export function summaryOf({ passes, failures, skipReasons, listFile }) {
+  const rows = topicsOf(passes, failures).map(({ heading, guarantees, cases }) => [
+    heading,
+    guarantees.length,
+    cases,
+  ]);
+  const sum = (column) => rows.reduce((total, row) => total + row[column], 0);
+  const seed = passes.find((pass) => pass.seed !== undefined)?.seed;
+  const skips = [...new Set(skipReasons)].map(
+    (reason) => `${skipReasons.filter((other) => other === reason).length} (${reason})`,
+  );
+  return [
+    ...[['Topic', 'Guarantees held', 'Cases tried'], ...rows, ['Total', sum(1), sum(2)]].map(rowOf),
+    '',
+    ...(seed === undefined
+      ? []
+      : [`Seed: ${seed}. FOLKMOOT_SEED draws other cases, and FOLKMOOT_CASES more.`]),
+    `All guarantees: ${listFile}`,
+    ...(skips.length === 0 ? [] : [`Skipped: ${skips.join(', ')}`]),
+  ];
+}
+
+function rowOf([heading, ...figures]) {
+  return (
+    heading.padEnd(32) + figures.map((figure) => figure.toLocaleString('en').padStart(16)).join('')
+  );
 }

@@ -17,7 +17,15 @@ export default class SumReporter {
   }
 
   onTestRunEnd(modules) {
-    const sum = { passed: 0, failed: 0, skipped: 0, passes: [], failures: [], skips: [] };
+    const sum = {
+      passed: 0,
+      failed: 0,
+      skipped: 0,
+      passes: [],
+      failures: [],
+      skips: [],
+      skipReasons: [],
+    };
     for (const module of modules) {
       // Vitest reports the tests that the filters leave out as skipped.
       for (const test of module.children.allTests()) if (this.#isSelected(test)) count(sum, test);
@@ -50,12 +58,14 @@ function count(sum, test) {
 function addPass(sum, test) {
   sum.passed += 1;
   const ms = Math.round(test.diagnostic().duration);
-  sum.passes.push({ file: test.module.relativeModuleId, title: test.fullName, ms });
+  const { cases, seed } = test.meta();
+  sum.passes.push({ file: test.module.relativeModuleId, title: test.fullName, ms, cases, seed });
 }
 
 /** Names the outermost group that was skipped as a whole, or else the test. */
 function addSkip(sum, test) {
   sum.skipped += 1;
+  sum.skipReasons.push(test.result().note ?? 'no reason given');
   let task = test;
   while (task.parent.type === 'suite' && task.parent.state() === 'skipped') task = task.parent;
   if (!sum.skips.includes(nameOf(task))) sum.skips.push(nameOf(task));

@@ -14,9 +14,9 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
-import { guaranteesOf } from './guarantees.mjs';
+import { guaranteesOf, summaryOf } from './guarantees.mjs';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
 
@@ -62,6 +62,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 }
 
 const named = process.argv.slice(2).filter((name) => name !== '--long' && name !== '--all');
+const isOnlyProperties = named.join() === 'property';
 const isNamed = (name) =>
   named.includes(name) || named.includes(name.replace(/-(?:io|cpu|heavy)$/, ''));
 const wanted = projects.filter((name) => named.length === 0 || isNamed(name));
@@ -108,7 +109,8 @@ async function runOne(name, how) {
   for (const file of [report, log]) rmSync(file, { force: true });
   const startedAt = Date.now();
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
-  const args = [...selectionOf(name), '--reporter=default', `--reporter=${reporter}`];
+  const display = isOnlyProperties ? join(root, 'scripts', 'progress-reporter.mjs') : 'default';
+  const args = [...selectionOf(name), `--reporter=${display}`, `--reporter=${reporter}`];
   const ok = await runVitest(args, { ...how, report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
@@ -209,11 +211,14 @@ function finish(results) {
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
   writeFileSync(join(reports, 'times.tsv'), timesOf(all('files')));
-  if (named.join() === 'property') showGuarantees(all('passes'), total.failures);
   console.log();
-  for (const name of all('skips')) console.log(`Skipped: ${name}`);
-  for (const result of results)
-    console.log(`${line(result)}  (${result.name}, ${result.seconds} s)`);
+  if (isOnlyProperties) {
+    showGuarantees(all('passes'), total.failures, all('skipReasons'));
+  } else {
+    for (const name of all('skips')) console.log(`Skipped: ${name}`);
+    for (const result of results)
+      console.log(`${line(result)}  (${result.name}, ${result.seconds} s)`);
+  }
   for (const { name, why } of total.failures) console.log(`Failed: ${name}\n${why}`);
   console.log(line(total));
   process.exitCode = total.failed === 0 ? 0 : 1;
@@ -227,9 +232,12 @@ function timesOf(files) {
     .join('');
 }
 
-function showGuarantees(passes, failures) {
-  console.log(['\nThese guarantees held:', ...guaranteesOf(passes, failures)].join('\n'));
-  console.log('\nFOLKMOOT_CASES=100 draws as many cases as CI does. The default is 10 (percent).');
+function showGuarantees(passes, failures, skipReasons) {
+  const list = join(reports, 'guarantees.txt');
+  writeFileSync(list, ['These guarantees held:', ...guaranteesOf(passes, failures), ''].join('\n'));
+  console.log(
+    summaryOf({ passes, failures, skipReasons, listFile: relative(root, list) }).join('\n'),
+  );
 }
 
 function line({ passed, failed, skipped }) {

@@ -51,7 +51,15 @@ export function expectOverall(check: () => void): void {
   if (path === undefined && casesPercent >= 100) check();
 }
 
+/** Notes the seed and the number of cases on the current test, for the summary of `npm run test:property`. */
+function countCases({ numRuns, seed }: RunDetails<unknown>): void {
+  const meta = (TestRunner.getCurrentTest()?.meta ?? {}) as { cases?: number; seed?: number };
+  meta.cases = (meta.cases ?? 0) + numRuns;
+  meta.seed = seed;
+}
+
 function report(run: RunDetails<unknown>): void {
+  countCases(run);
   if (!run.failed) return;
   const { counterexample, counterexamplePath, errorInstance, numRuns, numShrinks, seed } = run;
   // Too many cases were left out, or it was interrupted: there is nothing to replay.

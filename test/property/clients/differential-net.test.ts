@@ -217,10 +217,11 @@ async function observeSlowly(opening: Opening, isByName: boolean) {
   return { log: client.log, received: client.received };
 }
 
-it.skipIf(process.platform !== 'linux')(
+it(
   'a socket behaves the same by name as by address when the server is slow to accept',
   { tags: 'long' },
-  async () => {
+  async ({ skip }) => {
+    skip(process.platform !== 'linux', 'it needs Linux');
     const slowScenes = fc.record({
       ...openings,
       early: fc.array(fc.constantFrom<Call>(...mild, 'write', 'destroy'), { maxLength: 4 }),

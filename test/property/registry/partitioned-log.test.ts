@@ -85,11 +85,12 @@ describe('the partitioned log under joins, stops, crashes, cuts, bad disks and r
     await fc.assert(property, { numRuns: cases(3) });
   });
 
-  // A quick run draws too few stories to find them.
-  it.runIf(casesPercent >= 100).each(plants)(
+  it.for(plants)(
     'is checked strictly enough to reveal a planted fault (%s)',
     { tags: 'long' },
-    async (_mistake, plant, finding) => {
+    async ([_mistake, plant, finding], { skip }) => {
+      // A quick run draws too few stories to find them.
+      skip(casesPercent < 100, 'they need FOLKMOOT_CASES=100');
       const property = fc.asyncProperty(logStories(2), async (story) => {
         await tellLogStory(story, { count, plant });
       });
