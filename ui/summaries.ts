@@ -3,7 +3,12 @@
 import { isLongGone } from '../src/model/long-gone.ts';
 import { withPartitions } from '../src/model/partition-status.ts';
 import type { PartitionCounts } from '../src/model/partition-status.ts';
-import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
+import {
+  conditionOf,
+  instanceStatusOf,
+  troubleOf,
+  troublesText,
+} from '../src/model/service-summary.ts';
 import type { ServiceCondition } from '../src/model/service-summary.ts';
 import type { ShownInstance, ShownNode } from '../src/ports/ui/protocol.ts';
 
@@ -46,7 +51,12 @@ export function summaryOfNode(
   // The status `failed` already explains why the node's services are down.
   if (node.status === 'failed') return { node, ...counts, trouble: '' };
   const ofNode = own === undefined ? '' : troubleOf(own);
-  return { node, ...counts, trouble: ofNode || troublesText(instances, ({ service }) => service) };
+  // The node's own problem explains those of its services, unless it is a warning and theirs are worse.
+  const isWorse = (one: ShownInstance): boolean =>
+    own?.status === 'warning' && instanceStatusOf(one) === 'critical';
+  const named = ofNode === '' ? instances : instances.filter(isWorse);
+  const troubles = [troublesText(named, ({ service }) => service), ofNode];
+  return { node, ...counts, trouble: troubles.filter(Boolean).join('; ') };
 }
 
 /** Whether a node failed so long ago that it no longer counts as trouble. */

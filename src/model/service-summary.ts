@@ -82,23 +82,39 @@ export function troubleOf(instance: Summarised): string {
   if (mode === 'draining') return 'draining';
   if (mode === 'maintenance') return reason ? `in maintenance: ${reason}` : 'in maintenance';
   const ill = checks.filter(({ status }) => status !== 'passing');
-  if (ill.length > 0) return ill.map(({ name, status }) => `${name} ${status}`).join(', ');
+  if (ill.length > 0) {
+    const all =
+      nodeHealth === 'critical' ? [...ill, { name: 'node check', status: nodeHealth }] : ill;
+    return all
+      .toSorted((a, b) => Number(b.status === 'critical') - Number(a.status === 'critical'))
+      .map(({ name, status }) => `${name} ${status}`)
+      .join(', ');
+  }
   if (nodeHealth !== undefined) return `node check ${nodeHealth}`;
   if (nodeStatus === 'alive' && instance.isStale === true) return 'not confirmed';
   return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
 }
 
-/** Lists the first few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */
+/** Lists the worst few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */
 export function troublesText<T extends Summarised>(
   instances: readonly T[],
   nameOf: (instance: T) => string,
 ): string {
   const ill = instances
     .filter((one) => troubleOf(one) !== '')
-    .map((one) => `${nameOf(one)}: ${troubleOf(one)}`)
-    .toSorted();
+    .map((one) => ({ rank: troubleRank(one), text: `${nameOf(one)}: ${troubleOf(one)}` }))
+    .toSorted((a, b) => a.rank - b.rank || (a.text < b.text ? -1 : 1))
+    .map(({ text }) => text);
   const more = ill.length - namedMax;
   return [...ill.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])].join('; ');
+}
+
+/** Ranks the problem of an instance, from 0 for the worst. Planned absences come after all faults. */
+function troubleRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): number {
+  const isServing = mode === 'serving';
+  const has = (status: string): boolean =>
+    isServing && (nodeHealth === status || checks.some((check) => check.status === status));
+  return [nodeStatus === 'failed', has('critical'), has('warning'), isServing, true].indexOf(true);
 }
 
 function hasNoFault(instance: Summarised): boolean {

@@ -28,3 +28,12 @@ it('the summary lists the worst node first, whatever the names are', () => {
   );
   expect(summaries.toReversed().toSorted(worstNodeFirst)).toEqual(summaries);
 });
+
+it.each([
+  ['warning', 'critical', 'web: a critical; a warning'],
+  ['warning', 'warning', 'a warning'],
+  ['critical', 'critical', 'a critical'],
+])('a node whose check is %s and whose service is %s shows “%s”', (own, service, text) => {
+  const node = { name: 'n1', status: 'alive' } as ShownNode;
+  expect(summaryOfNode(node, [instance(service)], instance(own)).trouble).toBe(text);
+});
