@@ -9,6 +9,7 @@ import { askOwn, json } from './own.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
 import type { SubcommandSpec } from './subcommand.ts';
+import { paragraph } from './wrapped.ts';
 
 interface DoctorFlags {
   readonly format: string;
@@ -56,6 +57,9 @@ function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: F
   const word = verdict.padEnd(4);
   const shown =
     terminal?.colour === true ? styleText(styles[verdict], word, { validateStream: false }) : word;
-  const advice = remedy === undefined ? '' : `      -> ${printable(remedy)}\n`;
-  return `${shown}  ${check.padEnd(checkWidth)}  ${printable(text)}\n${advice}`;
+  const after = (label: string, prose: string): string =>
+    `${paragraph(label + printable(prose), label.length, terminal)}\n`;
+  // The colour comes last, because its codes take no room on the screen.
+  const finding = after(`${word}  ${check.padEnd(checkWidth)}  `, text).replace(word, shown);
+  return remedy === undefined ? finding : finding + after('      -> ', remedy);
 }

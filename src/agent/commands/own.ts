@@ -17,7 +17,7 @@ type Ask = Parameters<RpcClient['ask']>;
 export async function askOwn(
   context: CommandContext,
   [command, body]: Ask,
-  show: (answer: unknown) => number,
+  show: (answer: unknown, client: RpcClient) => number | Promise<number>,
 ): Promise<number> {
   return withAgent(context, { isOwn: true }, async (client) => {
     let answer: unknown;
@@ -26,7 +26,7 @@ export async function askOwn(
     } catch (error) {
       return ownFailure(context, error);
     }
-    return show(answer);
+    return show(answer, client);
   });
 }
 

@@ -1,11 +1,15 @@
 /** `folkmoot why`: explains which events led to a member's current status. */
 
+import { nearestText } from '../../model/known-options.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
+import type { Terminal } from './command-context.ts';
 import { demandFormat, formatOption } from './flags.ts';
 import { askOwn, json } from './own.ts';
 import { printable, printableLines } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
+import { paragraph } from './wrapped.ts';
 
 export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   name: 'why',
@@ -24,16 +28,28 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     if (name === undefined) return misuse(context, 'why', 'A member must be named.');
     if (more.length > 0) return misuse(context, 'why', 'One member at a time.');
     const format = demandFormat(flags.format);
-    return askOwn(context, ['folkmoot-why', { name }], (answer) => {
+    return askOwn(context, ['folkmoot-why', { name }], async (answer, client) => {
       const { text, ...reasons } = answer as WhyAnswer; // The cast is safe: the agent sends this type.
       const lines = printableText(text, reasons);
       const isUnknown = reasons.status === 'unknown';
       if (format === 'json') context.out(json(reasons));
-      else if (!isUnknown) context.out(`${lines}\n`);
-      return isUnknown ? fail(context, lines) : 0;
+      else if (!isUnknown) context.out(`${paragraphs(lines, context.terminal)}\n`);
+      if (!isUnknown) return 0;
+      const terminal = context.isErrTerminal ? context.terminal : undefined;
+      return fail(context, paragraphs(lines + (await suggestion(client, name)), terminal));
     });
   },
 };
+
+async function suggestion(client: RpcClient, typed: string): Promise<string> {
+  const names = (await client.members()).map(({ name }) => name);
+  const nearest = nearestText(typed, names);
+  return nearest === undefined ? '' : ` Did you mean '${printable(nearest)}'?`;
+}
+
+function paragraphs(text: string, terminal: Terminal | undefined): string {
+  return text.replaceAll(/.+/g, (line) => paragraph(line, 4, terminal));
+}
 
 /** Makes the explanation safe to print. Keeps line breaks, except inside names and inside the steps of `chain`. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {

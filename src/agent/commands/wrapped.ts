@@ -1,6 +1,9 @@
 /** Wraps or truncates text to a given width, counted in characters. */
 
+import type { Terminal } from './command-context.ts';
+
 const ellipsis = '…';
+const paragraphColumns = 80;
 
 /** Cuts a text that is too long, and ends it with an ellipsis. */
 export function clipped(text: string, width: number): string {
@@ -29,4 +32,14 @@ export function folded(text: string, width: number): readonly string[] {
   const most = Math.max(1, Math.min(width, text.length));
   const line = new RegExp(`.{1,${most}}(?: +|$)|.{${most}}`, 'gu');
   return Array.from(text.matchAll(line), ([part]) => part.trimEnd());
+}
+
+/** Wraps a line of prose for a terminal, and indents its further lines. A pipe gets the line as it is. */
+export function paragraph(line: string, indent: number, terminal: Terminal | undefined): string {
+  if (terminal === undefined) return line;
+  const width = Math.min(paragraphColumns, terminal.columns());
+  const margin = ' '.repeat(indent < width / 2 ? indent : 2);
+  const [first = ''] = folded(line, width);
+  const rest = folded(line.slice(first.length).trimStart(), width - margin.length);
+  return [first, ...rest].join(`\n${margin}`);
 }
