@@ -106,7 +106,7 @@ export class ServerConnection {
     await prepare?.();
     const registrar = await (this.#registrar ??= createRegistrar(this.#registrarOptions));
     const reply = await registrar.request(request());
-    if (reply.ok) return reply.outputs;
+    if (reply.ok) return { outputs: reply.outputs };
     throw FolkmootError.from(reply.error);
   };
 
@@ -145,7 +145,7 @@ export class ServerConnection {
 
   async #outputs(id: string): Promise<readonly CheckOutput[]> {
     const encoded = (await this.#registrar)?.outputs(id) ?? null;
-    return (encoded === null ? undefined : decodeCheckOutputs(encoded)) ?? [];
+    return (encoded === null ? undefined : decodeCheckOutputs(encoded)?.outputs) ?? [];
   }
 
   /** Writes these services to the server. Returns the first failure, if there is one. */

@@ -27,7 +27,7 @@ export function serverSource({ product, view, ask, self }: ServerSourceOptions):
       if (isOwn) return ask('read the outputs of checks', () => ({ kind: 'outputs', id }));
       const entry = view.find(node, id);
       if (entry === undefined) throw noInstance(node, id);
-      return entry.outputs;
+      return { outputs: entry.outputs };
     },
     stats: () => Promise.resolve({ ...noGossip, ...view.sizes }),
     ended: (service) => {

@@ -97,6 +97,8 @@ export interface RegistrationSpec {
   readonly recordBytesMax?: number;
   /** The last known statuses of the checks. They become the initial statuses after the worker thread restarts. */
   readonly resumed?: readonly CheckSummary[];
+  /** Whether the mode and the statuses were saved by an earlier process, so that their ages are unknown. */
+  readonly isRestored?: boolean;
   /** The checks that must restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];
   /** Whether the service has no other healthy instance, and so must not lose this one to a timeout. */

@@ -2,23 +2,32 @@
 
 import { withTimeoutRemark } from '../model/timeout-remark.ts';
 import { nodeRecordService } from '../model/service.ts';
-import type { CheckOutput, ServiceRecord } from '../model/service.ts';
+import type { ServiceRecord } from '../model/service.ts';
+import type { OutputsAnswer } from '../model/status-history.ts';
 import { limits } from '../wire/limits.ts';
 import { serviceRecordBytes } from '../wire/service-record.ts';
 import type { ModeState, RegistrationSpec } from './check-spec.ts';
 import type { RunningCheck } from './running-check.ts';
+import { firstLog, historyOf, nextLog } from './status-log.ts';
+import type { StatusLog } from './status-log.ts';
 
 export class Registered {
   /** Resolves when the service catalogue contains all changes made to this instance so far. Never rejects. */
   announced: Promise<unknown> = Promise.resolve();
-  state: ModeState;
+  #state: ModeState;
   readonly recordBytesMax: number | undefined;
   readonly #record: Omit<RegistrationSpec['record'], keyof ModeState>;
   readonly #checks: ReadonlyMap<string, RunningCheck>;
+  readonly #isRestored: boolean;
+  #log: StatusLog | undefined;
 
-  constructor({ record, recordBytesMax }: RegistrationSpec, checks: readonly RunningCheck[]) {
+  /** `before` is the registration that this one replaces. */
+  constructor(spec: RegistrationSpec, checks: readonly RunningCheck[], before?: Registered) {
+    const { record, recordBytesMax } = spec;
+    this.#isRestored = spec.isRestored === true || spec.resumed !== undefined;
+    if (before !== undefined) this.#log = before.#log;
     const { mode, maintenanceReason, nodeMaintenanceReason, ...rest } = record;
-    this.state = {
+    this.#state = {
       mode,
       ...(maintenanceReason !== undefined && { maintenanceReason }),
       ...(nodeMaintenanceReason !== undefined && { nodeMaintenanceReason }),
@@ -40,7 +49,7 @@ export class Registered {
   /** The current service record of this instance, as it is written to the catalogue. */
   get record(): ServiceRecord {
     const all = [...this.#checks.values()];
-    const plain = { ...this.#record, ...this.state, checks: all.map(({ summary }) => summary) };
+    const plain = { ...this.#record, ...this.#state, checks: all.map(({ summary }) => summary) };
     if (!all.some(({ isInPanicMode }) => isInPanicMode)) return plain;
     const checks = all.map(({ summary, isInPanicMode }) =>
       isInPanicMode ? withTimeoutRemark(summary) : summary,
@@ -50,8 +59,28 @@ export class Registered {
     return serviceRecordBytes(marked) <= bytesMax ? marked : plain;
   }
 
-  get outputs(): readonly CheckOutput[] {
-    return [...this.#checks.values()].map(({ output }) => output);
+  outputs(now: number): OutputsAnswer {
+    return {
+      outputs: [...this.#checks.values()].map(({ output }) => output),
+      history: this.#log && historyOf(this.#log, now),
+    };
+  }
+
+  /** Notes the changes in a record that is being published. */
+  remember(record: ServiceRecord, now: number): void {
+    this.#log = this.#log
+      ? nextLog(this.#log, record, now)
+      : firstLog(record, this.#isRestored ? undefined : now);
+  }
+
+  /** Returns a function that brings back the earlier mode, with its age. */
+  setMode(state: ModeState): () => void {
+    const [before, mode] = [this.#state, this.#log?.mode];
+    this.#state = state;
+    return () => {
+      this.#state = before;
+      if (this.#log && mode) this.#log = { ...this.#log, mode };
+    };
   }
 
   check(name: string): RunningCheck | undefined {

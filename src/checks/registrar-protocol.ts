@@ -3,7 +3,8 @@
 import type { KindFrom } from '../model/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { PendingResult } from '../model/pending-result.ts';
-import type { CheckOutput, CheckStatus } from '../model/service.ts';
+import type { CheckStatus } from '../model/service.ts';
+import type { OutputsAnswer } from '../model/status-history.ts';
 import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
@@ -42,11 +43,7 @@ export type RegistrarRequest =
     };
 
 export type RegistrarReply =
-  | {
-      readonly ok: true;
-      readonly outputs: readonly CheckOutput[];
-      readonly held?: readonly PendingResult[];
-    }
+  | ({ readonly ok: true; readonly held?: readonly PendingResult[] } & OutputsAnswer)
   | { readonly ok: false; readonly error: ErrorRecord };
 
 /** A request to the main thread to run a check that is a user's function. */

@@ -151,7 +151,9 @@ export class Registrar {
   /** Returns the latest outputs of an instance's checks, encoded. Returns `null` if there is no such instance. */
   outputs(id: string): Bytes | null {
     const registered = this.#registered.get(id);
-    return registered === undefined ? null : encodeCheckOutputs(registered.outputs);
+    if (registered === undefined) return null;
+    const { outputs, history } = registered.outputs(this.#options.now());
+    return encodeCheckOutputs(outputs, history);
   }
 
   /** Stops all checks. Resolves when all check scripts have ended or were killed. Services stay registered. */
@@ -204,7 +206,7 @@ export class Registrar {
         answeredAt: earlier?.answeredAt,
       });
     });
-    return new Registered(registration, running);
+    return new Registered(registration, running, before);
   }
 
   #create(
@@ -260,11 +262,10 @@ export class Registrar {
     const { kind: _kind, id, awaitSpread, ...state } = request;
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
-    const before = registered.state;
-    registered.state = state;
+    const undo = registered.setMode(state);
     const result = await this.#announce(registered, awaitSpread);
     if (result.ok) return done;
-    registered.state = before;
+    undo();
     // A backend repeats its latest write, so the refused mode would otherwise take effect later.
     if (result.error.code === 'ERR_BACKEND') this.#publish(registered);
     return result;
@@ -286,7 +287,8 @@ export class Registrar {
 
   #outputsOf(id: string): RegistrarReply {
     const registered = this.#registered.get(id);
-    return registered === undefined ? unknown(id) : { ok: true, outputs: registered.outputs };
+    if (registered === undefined) return unknown(id);
+    return { ok: true, ...registered.outputs(this.#options.now()) };
   }
 
   async #expire(expiry: Expiry): Promise<RegistrarReply> {
@@ -305,9 +307,10 @@ export class Registrar {
     // to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
+    const shown = nodeHealth === 'passing' ? record : { ...record, nodeHealth };
+    registered.remember(shown, this.#options.now());
     let body: Bytes;
     try {
-      const shown = nodeHealth === 'passing' ? record : { ...record, nodeHealth };
       body = encodeServiceRecord(shown, recordBytesMax);
     } catch (error) {
       const text = `${id} cannot be encoded: ${String(error)}; check its name, address and sizes`;

@@ -26,9 +26,9 @@ export function memberSource(options: MemberSourceOptions): RegistrySource {
       if (node === own.name) return ask('read the outputs of checks', request);
       await commands.admit('read the outputs of checks', undefined);
       const { body } = await commands.run({ kind: 'fetch-outputs', owner: node, id });
-      const outputs = body === null ? undefined : decodeCheckOutputs(body);
-      if (outputs === undefined) throw noInstance(node, id);
-      return outputs;
+      const answer = body === null ? undefined : decodeCheckOutputs(body);
+      if (answer === undefined) throw noInstance(node, id);
+      return answer;
     },
     stats: async () => {
       await commands.admit('read stats', undefined);

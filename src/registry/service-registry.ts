@@ -10,6 +10,7 @@ import { warnOfNonObject } from '../model/known-options.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { PartitionStatus } from '../model/partition-status.ts';
 import type { CheckOutput } from '../model/service.ts';
+import type { OutputsAnswer } from '../model/status-history.ts';
 import { admitSignal } from '../node/abort.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
@@ -301,6 +302,11 @@ export class ServiceRegistry implements FolkmootRegistry {
   }
 
   async outputs(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<readonly CheckOutput[]> {
+    return (await this.outputsWithHistory(instance)).outputs;
+  }
+
+  /** The owner's whole answer, for the command line and the web page. */
+  async outputsWithHistory(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<OutputsAnswer> {
     const { node, id } = instance ?? {};
     if (!isText(node) || !isText(id)) {
       throw optionError('instance', instance, 'Give an instance as resolve does, or { node, id }.');

@@ -2,11 +2,13 @@
 
 import type { Bytes } from '../model/message.ts';
 import type { CheckOutput } from '../model/service.ts';
+import { statusChangesMax } from '../model/status-history.ts';
+import type { OutputsAnswer, StatusChange, StatusHistory } from '../model/status-history.ts';
 import { checkName, checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
-import { list } from './shape.ts';
+import { list, optional } from './shape.ts';
 import type { Shape } from './shape.ts';
 import { readOrNothing, struct } from './struct.ts';
 import { cutText, textBytes } from './text.ts';
@@ -15,11 +17,13 @@ import { assertSendable } from './wire-error.ts';
 const usPerMs = 1000;
 /** The bytes reserved per health check for its name, numbers and msgpack headers. The output text is not included. */
 const headerBytesPerOutput = 256;
+/** A century. Readers make dates from ages, and a `Date` cannot hold every number. */
+const ageMsMax = 100 * 365 * 24 * 3_600_000;
 
-const kind: Shape<string> = {
+const word: Shape<string> = {
   read: (reader) => reader.textAtMost(limits.checkKindBytesMax),
   write: (to, value) => {
-    assertSendable(textBytes(value) <= limits.checkKindBytesMax, `a check of kind ${value}`);
+    assertSendable(textBytes(value) <= limits.checkKindBytesMax, `the kind or status ${value}`);
     to.text(value);
   },
 };
@@ -50,7 +54,7 @@ const outputsOfChecks = list(
   struct<CheckOutput>({
     name: checkName,
     status: checkStatus,
-    kind,
+    kind: word,
     output,
     ranAt: time,
     tookMs: duration,
@@ -59,30 +63,55 @@ const outputsOfChecks = list(
   'outputs',
 );
 
+const age: Shape<number> = {
+  read: (reader) => Math.min(reader.safeUint(), ageMsMax),
+  write: (to, value) => {
+    to.uint64(wholeCount(value));
+  },
+};
+
+const change = struct<StatusChange>({ status: checkStatus, ageMs: age });
+
+const statusHistory = struct<StatusHistory>({
+  status: word,
+  changes: list(list(change, statusChangesMax, 'changes'), limits.recordItemsMax, 'checks'),
+  ageMs: optional(age),
+});
+
 const writer = new MsgpackWriter();
 
 /**
  * Encodes the outputs of health checks. Each output is truncated to an equal share of the total size limit. Throws a
  * `RangeError` if a name or kind is too long, or if there are more checks than a service record can have.
  */
-export function encodeCheckOutputs(outputs: readonly CheckOutput[]): Bytes {
-  const share = outputBytesMax(outputs.length);
+export function encodeCheckOutputs(
+  outputs: readonly CheckOutput[],
+  history?: StatusHistory,
+): Bytes {
+  writer.reset();
+  if (history !== undefined) statusHistory.write(writer, history);
+  const appended = writer.finish();
+  const share = outputBytesMax(outputs.length, appended.length);
   writer.reset();
   outputsOfChecks.write(
     writer,
     outputs.map((each) => ({ ...each, output: cutText(each.output, share) })),
   );
+  // The history follows the list, because an instance without checks has one too. Older readers stop before it.
+  writer.plain(appended);
   return writer.finish();
 }
 
 /** Decodes the outputs of health checks. Returns `undefined` if the bytes are invalid. */
-export function decodeCheckOutputs(bytes: Uint8Array): readonly CheckOutput[] | undefined {
+export function decodeCheckOutputs(bytes: Uint8Array): OutputsAnswer | undefined {
   if (bytes.length > limits.catalogueOutputsBytesMax) return undefined;
-  return readOrNothing(() => outputsOfChecks.read(new MsgpackReader(bytes)));
+  const reader = new MsgpackReader(bytes);
+  const outputs = readOrNothing(() => outputsOfChecks.read(reader));
+  return outputs && { outputs, history: readOrNothing(() => statusHistory.read(reader)) };
 }
 
-function outputBytesMax(outputs: number): number {
-  const share = Math.floor(limits.catalogueOutputsBytesMax / Math.max(outputs, 1));
+function outputBytesMax(outputs: number, historyBytes: number): number {
+  const share = Math.floor((limits.catalogueOutputsBytesMax - historyBytes) / Math.max(outputs, 1));
   return Math.min(limits.checkOutputBytesMax, share - headerBytesPerOutput);
 }
 

@@ -1,38 +1,49 @@
-/** Fetches the output of failing checks. Gossip carries only their status, so the agent must ask each owner. */
+/** Fetches the output of failing checks, and the age of each trouble. Gossip carries neither, so the agent asks each owner. */
 
 import { errorCode } from '../../model/error-message.ts';
-import type { CheckOutput } from '../../model/service.ts';
+import { instanceStatusOf } from '../../model/service-summary.ts';
+import type { CheckOutput, CheckStatus } from '../../model/service.ts';
+import { troubleAgeMs } from '../../model/status-history.ts';
+import type { OutputsAnswer } from '../../model/status-history.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { CommandContext } from './command-context.ts';
 import { reasonOf } from './with-agent.ts';
 
+interface CheckResult extends CheckOutput {
+  /** The latest changes of its status, the newest first. Absent if they are unknown. */
+  readonly changes: readonly { readonly status: CheckStatus; readonly at: number }[] | undefined;
+}
+
 /** A check's latest result, or only its gossiped status with the reason why the result is missing. */
 export type FailingCheck =
-  CheckOutput | (Pick<CheckOutput, 'name' | 'status'> & { readonly error: string });
+  CheckResult | (Pick<CheckOutput, 'name' | 'status'> & { readonly error: string });
+
+export interface Trouble {
+  readonly checks: readonly FailingCheck[];
+  /** When the instance got its status, in Unix milliseconds on this machine's clock. */
+  readonly since?: number;
+}
 
 const ownersAtOnce = 8;
 const answerTimeoutMs = 2_000;
 /** Without this limit, an agent that is cut off from a thousand owners would keep the operator waiting for minutes. */
 const silentOwnersMax = 32;
 
-/** Returns the failing checks of each record that has any. A failed member runs no checks, and is not asked. */
-export async function fetchFailingChecks(
+/** Returns the trouble of each record that has one. A failed member runs no checks, and is not asked. */
+export async function fetchTroubles(
   context: CommandContext,
   records: readonly ServiceInstance[],
-): Promise<ReadonlyMap<ServiceInstance, readonly FailingCheck[]>> {
-  const found = new Map<ServiceInstance, readonly FailingCheck[]>();
+): Promise<ReadonlyMap<ServiceInstance, Trouble>> {
+  const found = new Map<ServiceInstance, Trouble>();
   const owners = byOwner(
-    records.filter(({ nodeStatus, checks }) => nodeStatus !== 'failed' && checks.some(isFailing)),
+    records.filter((record) => !['failed', 'passing'].includes(instanceStatusOf(record))),
   );
   let silentOwners = 0;
 
   const giveUp = (owned: readonly ServiceInstance[], error: string): void => {
     for (const record of owned.filter((one) => !found.has(one))) {
       const checks = record.checks.filter(isFailing);
-      found.set(
-        record,
-        checks.map(({ name, status }) => ({ name, status, error })),
-      );
+      found.set(record, { checks: checks.map(({ name, status }) => ({ name, status, error })) });
     }
   };
   const ask = async (node: string, owned: readonly ServiceInstance[]): Promise<void> => {
@@ -40,8 +51,10 @@ export async function fetchFailingChecks(
       // The agent answers the requests of a connection in order, so a silent owner would hold up the next one.
       await using client = await context.connect({ responseTimeoutMs: answerTimeoutMs });
       for (const record of owned) {
-        const answer = await client.ask('folkmoot-outputs', { node, id: record.id });
-        found.set(record, (answer as readonly CheckOutput[]).filter(isFailing)); // The agent sends this type.
+        const answer = await client.ask('folkmoot-outputs', { node, id: record.id, history: true });
+        // An older agent ignores `history`, and sends only the list.
+        const whole = Array.isArray(answer) ? { outputs: answer } : (answer as OutputsAnswer);
+        found.set(record, troubleIn(whole, record, Date.now()));
       }
     } catch (error) {
       if (context.signal.aborted) return;
@@ -62,6 +75,19 @@ export async function fetchFailingChecks(
   };
   await Promise.all(Array.from({ length: ownersAtOnce }, work));
   return found;
+}
+
+function troubleIn(
+  { outputs, history }: OutputsAnswer,
+  record: ServiceInstance,
+  now: number,
+): Trouble {
+  const checks = outputs.map((output, index) => ({
+    ...output,
+    changes: history?.changes[index]?.map(({ status, ageMs }) => ({ status, at: now - ageMs })),
+  }));
+  const ageMs = troubleAgeMs(instanceStatusOf(record), history);
+  return { checks: checks.filter(isFailing), ...(ageMs !== undefined && { since: now - ageMs }) };
 }
 
 function byOwner(records: readonly ServiceInstance[]): Map<string, ServiceInstance[]> {

@@ -5,6 +5,7 @@ import { styleText } from 'node:util';
 import { endpointOf } from '../../model/endpoint.ts';
 import { formatGoDuration } from '../../model/go-duration.ts';
 import { instanceStatusOf } from '../../model/service-summary.ts';
+import { changesText, formatAge } from '../../model/status-history.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { columns } from './columns.ts';
 import type { Terminal } from './command-context.ts';
@@ -17,11 +18,13 @@ export interface ExplainedInstance extends ServiceInstance {
   readonly isUsable: boolean;
   /** The problem in a few words, or `''` if there is none. */
   readonly trouble: string;
+  /** When a troubled instance got its status, in Unix milliseconds. `null` if that is unknown. */
+  readonly troubleSince: number | null;
   readonly failingChecks: readonly FailingCheck[];
   readonly failingNodeChecks: readonly FailingCheck[];
 }
 
-type Field = readonly [name: string, textOf: (instance: ServiceInstance) => string];
+type Field = readonly [name: string, textOf: (instance: ExplainedInstance) => string];
 
 const fields: readonly Field[] = [
   ['status', instanceStatusOf],
@@ -54,23 +57,33 @@ export function instancesText(
   now: number,
 ): string {
   const width = terminal?.columns() ?? Infinity;
-  const inRow = fields.filter(([, textOf]) => instances.some((one) => textOf(one) !== ''));
+  const all = terminal
+    ? fields.toSpliced(1, 0, ['for', (one) => troubleAgeText(one, now)])
+    : fields;
+  const inRow = all.filter(([, textOf]) => instances.some((one) => textOf(one) !== ''));
   const below: Field[] = [];
   while (inRow.length > 1 && table(instances, inRow).some((row) => row.length > width)) {
     below.unshift(...inRow.splice(-1));
   }
   const [header, ...rows] = table(instances, inRow, terminal?.colour);
-  const lines = instances.flatMap((instance, at) => [
-    rows[at],
-    ...indented(labelled(instance, below), 2, width),
-    ...reasonLines(instance, width, now),
-  ]);
+  const lines = instances.flatMap((instance, at) => {
+    const reasons = [...reasonLines(instance, width, now)];
+    // Scripts count on the lines and columns of a pipe, so there the age ends the first reason.
+    if (terminal === undefined && instance.troubleSince !== null) {
+      reasons[0] += ` (${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)})`;
+    }
+    return [rows[at], ...indented(labelled(instance, below), 2, width), ...reasons];
+  });
   const usable = instances.filter(({ isUsable }) => isUsable).length;
   return [header, ...lines, '', `${usable} of ${instances.length} instances usable\n`].join('\n');
 }
 
+function troubleAgeText({ troubleSince }: ExplainedInstance, now: number): string {
+  return troubleSince === null ? '' : formatAge(now - troubleSince);
+}
+
 function table(
-  instances: readonly ServiceInstance[],
+  instances: readonly ExplainedInstance[],
   shown: readonly Field[],
   colour = false,
 ): readonly string[] {
@@ -92,7 +105,7 @@ function paint(cell: string, column: number, row: number): string {
   return styleText(style, cell, { validateStream: false });
 }
 
-function labelled(instance: ServiceInstance, shown: readonly Field[]): string {
+function labelled(instance: ExplainedInstance, shown: readonly Field[]): string {
   return shown
     .filter(([, textOf]) => textOf(instance) !== '')
     .map(([name, textOf]) => `${name}: ${textOf(instance)}`)
@@ -101,7 +114,7 @@ function labelled(instance: ServiceInstance, shown: readonly Field[]): string {
 
 function reasonLines(instance: ExplainedInstance, width: number, now: number): readonly string[] {
   const ofCheck = (label: string) => (check: FailingCheck) => [
-    ...indented(`${label} '${check.name}' is ${check.status}${ageText(check, now)}`, 2, width),
+    ...indented(`${label} '${check.name}' is ${check.status}${pastText(check, now)}`, 2, width),
     ...outputLines(check, width),
   ];
   const lines = [
@@ -134,12 +147,17 @@ function stateReasons(instance: ServiceInstance): readonly string[] {
   return reasons;
 }
 
-function ageText(check: FailingCheck, now: number): string {
+function pastText(check: FailingCheck, now: number): string {
   if ('error' in check) return '';
-  if (check.ranAt === undefined) return ' (no result yet)';
+  const changes = changesText(check.changes?.map(({ at }) => now - at) ?? []);
+  return ` (${lastRunText(check.ranAt, now)})${changes && `, ${changes}`}`;
+}
+
+function lastRunText(ranAt: number | undefined, now: number): string {
+  if (ranAt === undefined) return 'no result yet';
   // The owner's clock may be ahead of this one.
-  const seconds = Math.max(0, Math.round((now - check.ranAt) / 1_000));
-  return ` (checked ${formatGoDuration(seconds * 1_000)} ago)`;
+  const seconds = Math.max(0, Math.round((now - ranAt) / 1_000));
+  return `checked ${formatGoDuration(seconds * 1_000)} ago`;
 }
 
 function outputLines(check: FailingCheck, width: number): readonly string[] {

@@ -10,7 +10,7 @@ import type { ServiceInstance, ServiceSummary } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
 import { demandFormat, formatOption } from './flags.ts';
-import { fetchFailingChecks } from './instances-checks.ts';
+import { fetchTroubles } from './instances-checks.ts';
 import { instancesText } from './instances-view.ts';
 import type { ExplainedInstance } from './instances-view.ts';
 import { json, ownFailure } from './own.ts';
@@ -25,7 +25,7 @@ export const instancesSubcommand: SubcommandSpec<{ readonly format: string }> = 
   usage: '[flags] <service>',
   failure: 'the service has no instance, healthy or not',
   details:
-    'Troubled instances come first, each with the output of its failing checks, its reason for maintenance, or its failed member.',
+    'Troubled instances come first, each with how long it has had its status, and with the output of its failing checks, its reason for maintenance, or its failed member.',
   examples: [
     ['folkmoot instances web', 'all instances of web'],
     [
@@ -52,8 +52,9 @@ async function show(
   { service, format }: { readonly service: string; readonly format: 'text' | 'json' },
 ): Promise<number> {
   const answer = await client.ask('folkmoot-instances', { services: [service, nodeRecordService] });
-  const { instances: records, outdated } = answer as InstancesAnswer; // The agent sends this type.
-  const instances = await explained(context, records);
+  const { instances: records, outdated, failed = [] } = answer as InstancesAnswer; // The agent sends this type.
+  const failedSince = new Map(failed.map(([node, ageMs]) => [node, Date.now() - ageMs]));
+  const instances = await explained(context, records, failedSince);
   if (context.signal.aborted) return interrupted;
   if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
   if (format === 'json') context.out(json(instances));
@@ -66,6 +67,7 @@ async function show(
 async function explained(
   context: CommandContext,
   records: readonly ServiceInstance[],
+  failedSince: ReadonlyMap<string, number>,
 ): Promise<readonly ExplainedInstance[]> {
   const instances = records
     .filter(({ service }) => service !== nodeRecordService)
@@ -73,15 +75,17 @@ async function explained(
     .toSorted(worstInstanceFirst);
   const owners = new Set(instances.map(({ node }) => node));
   const nodeRecords = records.filter(
-    ({ service, node }) => service === nodeRecordService && owners.has(node),
+    ({ service, node, status }) =>
+      service === nodeRecordService && status !== 'passing' && owners.has(node),
   );
-  const failing = await fetchFailingChecks(context, [...instances, ...nodeRecords]);
-  const ofNodes = new Map(nodeRecords.map((record) => [record.node, failing.get(record)]));
+  const troubles = await fetchTroubles(context, [...instances, ...nodeRecords]);
+  const ofNodes = new Map(nodeRecords.map((record) => [record.node, troubles.get(record)?.checks]));
   const all = instances.map((instance) => ({
     ...instance,
     isUsable: isHealthy(instance),
     trouble: troubleOf(instance),
-    failingChecks: failing.get(instance) ?? [],
+    troubleSince: troubles.get(instance)?.since ?? failedSince.get(instance.node) ?? null,
+    failingChecks: troubles.get(instance)?.checks ?? [],
     failingNodeChecks: ofNodes.get(instance.node) ?? [],
   }));
   return all.toSorted((a, b) => Number(a.trouble === '') - Number(b.trouble === ''));

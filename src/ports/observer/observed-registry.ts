@@ -54,8 +54,9 @@ export function observedRegistry(
     gossipAddressOf: gossipAddressIn(members),
     source: {
       parseName: parseServiceName,
-      outputs: (node, id) =>
-        link.ask('folkmoot-outputs', { node, id }) as Promise<readonly CheckOutput[]>,
+      outputs: async (node, id) => ({
+        outputs: (await link.ask('folkmoot-outputs', { node, id })) as readonly CheckOutput[],
+      }),
       stats: refuse,
       ended: (service) =>
         new FolkmootError(

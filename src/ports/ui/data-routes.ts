@@ -2,6 +2,7 @@
 
 import { Timeline } from '../../journal/timeline.ts';
 import type { CheckOutput } from '../../model/service.ts';
+import type { OutputsAnswer } from '../../model/status-history.ts';
 import { Places } from './places.ts';
 import type { ShownReasons, ShownStep, ShownThen } from './protocol.ts';
 import { shownNode } from './shown.ts';
@@ -32,8 +33,10 @@ export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
 function outputsOf(
   query: URLSearchParams,
   { registry }: UiSources,
-): Promise<readonly CheckOutput[]> {
-  return registry.outputs({ node: query.get('node') ?? '', id: query.get('id') ?? '' });
+): Promise<readonly CheckOutput[] | OutputsAnswer> {
+  const instance = { node: query.get('node') ?? '', id: query.get('id') ?? '' };
+  // A page that was loaded before the agent's upgrade expects the plain list.
+  return query.has('history') ? registry.outputsWithHistory(instance) : registry.outputs(instance);
 }
 
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {

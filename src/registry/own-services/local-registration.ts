@@ -73,6 +73,7 @@ export class LocalRegistration implements Returning {
   #wasKnown = false;
   /** Whether the registrar knows the service. The registrar forgets all services when it restarts. */
   #isKnown = false;
+  #isRestored = false;
   #hasEnded = false;
   readonly #calls: RegistrationCalls;
   readonly #removed = new Deferred();
@@ -162,6 +163,7 @@ export class LocalRegistration implements Returning {
   /** Registers the service for the first time. If that fails, the registration ends. */
   async begin({ state, starts = [], added = [] }: ResumedState): Promise<void> {
     this.#mode = { ...this.#mode, maintenance: state?.maintenance ?? this.#mode.maintenance };
+    this.#isRestored = state !== undefined;
     const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
     const changes = {
       starts: overridden(resumed, starts),
@@ -437,6 +439,7 @@ export class LocalRegistration implements Returning {
       checks: specs,
       ...(recordBytesMax !== undefined && { recordBytesMax }),
       ...(starts.length > 0 && { starts }),
+      ...(this.#isRestored && !this.#wasKnown && { isRestored: true }),
       ...(this.isNeeded && { isNeeded: true }),
     };
     const resumed = this.#wasKnown && !this.#isKnown ? this.instance?.checks : undefined;

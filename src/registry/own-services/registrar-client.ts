@@ -3,7 +3,7 @@
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { CheckOutput } from '../../model/service.ts';
+import type { OutputsAnswer } from '../../model/status-history.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 
 /** Maximum number of attempts for one request. A request is retried only if the engine's thread dies. */
@@ -17,7 +17,7 @@ export type AskRegistrar = (
   what: string,
   request: () => RegistrarRequest,
   prepare?: () => Promise<void>,
-) => Promise<readonly CheckOutput[]>;
+) => Promise<OutputsAnswer>;
 
 /**
  * Creates the function that sends requests to the registrar. Retrying is safe, because requests are idempotent. Each
@@ -30,9 +30,9 @@ export function registrarClient({
   commands,
   runtime,
 }: Pick<NodeInternals, 'commands' | 'runtime'>): AskRegistrar {
-  const ask = async (request: RegistrarRequest): Promise<readonly CheckOutput[]> => {
+  const ask = async (request: RegistrarRequest): Promise<OutputsAnswer> => {
     const reply = await runtime.registrar(request);
-    if (reply.ok) return reply.outputs;
+    if (reply.ok) return { outputs: reply.outputs, history: reply.history };
     throw FolkmootError.from(reply.error);
   };
   return async (what, request, prepare) => {

@@ -269,9 +269,9 @@ export class Hub implements EngineConsumer {
       return client.receive(message);
     // Search all processes for the health check output, because another process may have registered the service.
     const bytes = this.outputsOf(message.request.id);
-    const outputs = bytes === null ? undefined : decodeCheckOutputs(bytes);
-    if (outputs === undefined) return client.receive(message);
-    return client.outbox.registry.replied(message.id, { ok: true, outputs });
+    const answer = bytes === null ? undefined : decodeCheckOutputs(bytes);
+    if (answer === undefined) return client.receive(message);
+    return client.outbox.registry.replied(message.id, { ok: true, ...answer });
   }
 
   #command(sharer: Sharer, id: number, command: Command): void {

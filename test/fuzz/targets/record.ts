@@ -29,7 +29,7 @@ export const target: FuzzTarget = {
       const again = decodeServiceRecord('api-1', encodeServiceRecord(record));
       demand(isDeepStrictEqual(again, record), 'written and read again it is another record');
     }
-    const outputs = decodeCheckOutputs(input);
-    if (outputs !== undefined) encodeCheckOutputs(outputs);
+    const answer = decodeCheckOutputs(input);
+    if (answer !== undefined) encodeCheckOutputs(answer.outputs, answer.history);
   },
 };

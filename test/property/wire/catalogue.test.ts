@@ -114,7 +114,7 @@ describe('the messages that replicate services', () => {
   it('keep the outputs of checks unchanged in a round trip', () => {
     fc.assert(
       fc.property(fc.array(checkOutput, { maxLength: 10 }), (outputs) => {
-        expect(decodeCheckOutputs(encodeCheckOutputs(outputs))).toEqual(outputs);
+        expect(decodeCheckOutputs(encodeCheckOutputs(outputs))).toEqual({ outputs });
       }),
       { numRuns: cases(1000) },
     );
@@ -130,7 +130,13 @@ describe('the messages that replicate services', () => {
     expect(recordsRead).toBeGreaterThan(mutations / 100);
     const outputs = fc
       .sample(fc.array(checkOutput, { maxLength: 4 }), { numRuns: 200 })
-      .map(encodeCheckOutputs);
+      .map((some) =>
+        encodeCheckOutputs(some, {
+          status: 'critical',
+          changes: some.map(({ status }) => [{ status, ageMs: 70_000 }]),
+          ageMs: 5,
+        }),
+      );
     const outputsRead = readMutations(outputs, (bytes) => decodeCheckOutputs(bytes) !== undefined);
     expect(outputsRead).toBeGreaterThan(mutations / 100);
   });

@@ -249,9 +249,17 @@ describe('the outputs of an instance', () => {
       },
     ];
     const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
-    expect(reply).toEqual({ ok: true, outputs: expected });
+    const history = {
+      status: 'critical',
+      ageMs: 1000,
+      changes: [[{ status: 'warning', ageMs: 300 }], []],
+    };
+    expect(reply).toEqual({ ok: true, outputs: expected, history });
     const encoded = stage.registrar.outputs('api-1');
-    expect(encoded === null ? undefined : decodeCheckOutputs(encoded)).toEqual(expected);
+    expect(encoded === null ? undefined : decodeCheckOutputs(encoded)).toEqual({
+      outputs: expected,
+      history,
+    });
   });
 
   it('exist only for the node’s own instances', async () => {

@@ -167,7 +167,7 @@ describe('the bytes of a service record', () => {
 describe('the outputs of checks', () => {
   it('have the bytes that the protocol says', () => {
     expect(toHex(encodeCheckOutputs([output]))).toBe(outputHex);
-    expect(decodeCheckOutputs(fromHex(outputHex))).toEqual([output]);
+    expect(decodeCheckOutputs(fromHex(outputHex))?.outputs).toEqual([output]);
   });
 
   it('are refused wherever they are cut off', () => {
@@ -179,19 +179,19 @@ describe('the outputs of checks', () => {
 
   it('mark a check that has not run yet', () => {
     const waiting = { ...output, ranAt: undefined };
-    expect(decodeCheckOutputs(encodeCheckOutputs([waiting]))).toEqual([waiting]);
+    expect(decodeCheckOutputs(encodeCheckOutputs([waiting]))?.outputs).toEqual([waiting]);
   });
 
   it('survive a clock that has fractions, or is before 1970', () => {
     const odd = { ...output, ranAt: -5.5, tookMs: Number.NaN };
-    expect(decodeCheckOutputs(encodeCheckOutputs([odd]))).toEqual([
+    expect(decodeCheckOutputs(encodeCheckOutputs([odd]))?.outputs).toEqual([
       { ...output, ranAt: 0, tookMs: 0 },
     ]);
   });
 
   it('are cut between characters where one is too long', () => {
     const long = { ...output, output: '€'.repeat(2000) };
-    const [read] = decodeCheckOutputs(encodeCheckOutputs([long])) ?? [];
+    const [read] = decodeCheckOutputs(encodeCheckOutputs([long]))?.outputs ?? [];
     expect(read?.output).toBe('€'.repeat(1365));
   });
 
@@ -207,9 +207,31 @@ describe('the outputs of checks', () => {
     };
     const bytes = encodeCheckOutputs(Array.from({ length: limits.recordItemsMax }, () => long));
     expect(bytes.length).toBeLessThanOrEqual(limits.catalogueOutputsBytesMax);
-    const read = decodeCheckOutputs(bytes);
+    const read = decodeCheckOutputs(bytes)?.outputs;
     expect(read).toHaveLength(limits.recordItemsMax);
     expect(new Set(read?.map((one) => one.output.length))).toEqual(new Set([384]));
+  });
+
+  it('are followed by the history, and stay readable if that is damaged', () => {
+    const history = {
+      status: 'x',
+      changes: [[{ status: 'critical', ageMs: 5 }]],
+      ageMs: 7,
+    } as const;
+    const bytes = encodeCheckOutputs([output], history);
+    expect(toHex(bytes)).toBe(`${outputHex}93a178919192020507`);
+    expect(decodeCheckOutputs(bytes)).toEqual({ outputs: [output], history });
+    expect(decodeCheckOutputs(bytes.subarray(0, -1))).toEqual({ outputs: [output] });
+  });
+
+  it('leave room for the longest history, whose ages all give a valid date', () => {
+    const ageMs = Number.MAX_SAFE_INTEGER;
+    const outputs = Array.from({ length: 256 }, () => ({ ...output, output: 'x'.repeat(4096) }));
+    const ofOne = Array.from({ length: 32 }, () => ({ status: 'critical', ageMs }) as const);
+    const history = { status: 'critical', changes: outputs.map(() => ofOne), ageMs };
+    const read = decodeCheckOutputs(encodeCheckOutputs(outputs, history))?.history;
+    expect(read?.changes).toHaveLength(256);
+    expect(new Date(-Number(read?.ageMs)).getTime()).not.toBeNaN();
   });
 
   it('are refused if there are more than a record may have checks', () => {

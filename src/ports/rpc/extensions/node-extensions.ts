@@ -34,7 +34,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   // of other members. With one command per port, the node would answer each test several times.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
-    ...registryCommands(registry, withoutRegistry, context.register),
+    ...registryCommands(node, registry, withoutRegistry, context.register),
     ['folkmoot-ready', readyCommand(node, registry)],
     ['folkmoot-why', whyCommand(node)],
     ['folkmoot-observe', observeCommand(node, registry)],

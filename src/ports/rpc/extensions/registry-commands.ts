@@ -16,6 +16,8 @@ import { FolkmootError } from '../../../model/error.ts';
 import { isObject } from '../../../model/is-object.ts';
 import { nameKey } from '../../../model/service.ts';
 import { writtenChecks } from '../../../model/service-node-check.ts';
+import type { FolkmootNode } from '../../../node/api.ts';
+import { processNow } from '../../../system/process-now.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
 import { withJsonText } from '../server/json-text.ts';
 import { maintain } from './maintenance-command.ts';
@@ -38,6 +40,8 @@ export interface InstancesAnswer {
   readonly outdated: string;
   /** The agent's start time, in Unix milliseconds. Soon after its start, an agent might not know all instances. */
   readonly startedAt: number;
+  /** How long ago each failed owner of these instances has failed. Older agents do not tell. */
+  readonly failed?: readonly (readonly [node: string, ageMs: number])[];
 }
 
 /** How long the command `folkmoot-changes` collects service changes before it sends one notification. */
@@ -63,6 +67,7 @@ const allowedKeys: readonly string[] = Object.values(checkKinds)
 export type Register = (input: ServiceInput) => Promise<Registration>;
 
 export function registryCommands(
+  node: Pick<FolkmootNode, 'members'>,
   registry: () => ServiceRegistry | undefined,
   withoutRegistry: string,
   registerService?: Register,
@@ -78,7 +83,10 @@ export function registryCommands(
     ['folkmoot-services', { ask: async () => Array.from((await ready()).services.values()) }],
     ['folkmoot-resolve', { ask: async (body) => resolve(await ready(), fieldsOf(body)) }],
     ['folkmoot-watch', { follow: (body) => watch(open(), fieldsOf(body)), isState: true }],
-    ['folkmoot-instances', { ask: async (body) => listInstances(await ready(), fieldsOf(body)) }],
+    [
+      'folkmoot-instances',
+      { ask: async (body) => listInstances(node, await ready(), fieldsOf(body)) },
+    ],
     ['folkmoot-outputs', { ask: async (body) => outputs(open(), fieldsOf(body)) }],
     ['folkmoot-changes', { follow: () => changes(open()), isState: true }],
     ['folkmoot-register', { ask: (body) => register(offer, body), mayOverlap: true }],
@@ -95,8 +103,11 @@ function resolve(registry: Registry, body: BodyFields): readonly ServiceInstance
   return registry.resolve(textOf(body, 'service'), options);
 }
 
-function outputs(registry: Registry, body: BodyFields): ReturnType<Registry['outputs']> {
-  return registry.outputs({ node: textOf(body, 'node'), id: textOf(body, 'id') });
+function outputs(registry: ServiceRegistry, body: BodyFields): Promise<unknown> {
+  const instance = { node: textOf(body, 'node'), id: textOf(body, 'id') };
+  return body['history'] === true
+    ? registry.outputsWithHistory(instance)
+    : registry.outputs(instance);
 }
 
 function watch(registry: Registry, body: BodyFields): Observable<WatchRecord> {
@@ -118,18 +129,27 @@ function instanceText(instance: ServiceInstance): string {
   return text;
 }
 
-function listInstances(registry: ServiceRegistry, { services }: BodyFields): InstancesAnswer {
+function listInstances(
+  { members }: Pick<FolkmootNode, 'members'>,
+  registry: ServiceRegistry,
+  { services }: BodyFields,
+): InstancesAnswer {
   const names = services ?? [...registry.services.keys()];
   if (!Array.isArray(names)) throw bodyError('services: give a list of names.', services);
   const { freeze } = registry;
   // Remove duplicate names, so that repeating a name cannot multiply the size of the response.
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
+  const ofFailed = listed.filter(({ nodeStatus }) => nodeStatus === 'failed');
   return {
     // Copy `nodeHealth` into `checks`. In releases before 0.3.0, `folkmoot mirror` reads only `checks`.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
+    failed: [...new Set(ofFailed.map(({ node }) => node))].flatMap((node) => {
+      const since = members.get(node)?.goneSince;
+      return since === undefined ? [] : [[node, Math.round(processNow() - since)] as const];
+    }),
   };
 }
 

@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { CheckOutput } from '../../../../src/model/service.ts';
+import type { OutputsAnswer } from '../../../../src/model/status-history.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fake-registry.ts';
 import { openCli } from './cli.ts';
@@ -29,13 +30,14 @@ function on(node: string, more: Partial<ServiceInstance> = {}): ServiceInstance 
 }
 
 interface Scene {
-  readonly outputs?: (node: string) => Promise<readonly CheckOutput[]>;
+  readonly outputs?: (node: string) => Promise<readonly CheckOutput[] | OutputsAnswer>;
+  readonly failed?: readonly (readonly [string, number])[];
   readonly columns?: number;
   readonly outdated?: string;
 }
 
 async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {}) {
-  const { outputs = async () => [result], columns, outdated = '' } = scene;
+  const { outputs = async () => [result], columns, outdated = '', failed } = scene;
   const asked: string[] = [];
   const askOwner = (body: unknown): Promise<unknown> => {
     const { node } = body as { node: string };
@@ -46,7 +48,7 @@ async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {
     ...(columns && { terminal: { columns: () => columns, rows: () => 24, colour: false } }),
     extensions: new Map([
       ['folkmoot-outputs', { ask: askOwner }],
-      ['folkmoot-instances', { ask: async () => ({ instances, outdated }) }],
+      ['folkmoot-instances', { ask: async () => ({ instances, outdated, failed }) }],
       [
         'folkmoot-services',
         { ask: async () => [{ service: 'web', healthy: 1, instances: 1, tags: [] }] },
@@ -57,7 +59,7 @@ async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {
   return { cli, asked };
 }
 
-it('lists troubled instances first with their reasons, and asks only live owners of failing checks', async () => {
+it('lists troubled instances first with their reasons, and asks only their live owners', async () => {
   vi.setSystemTime(100_000);
   onTestFinished(() => void vi.useRealTimers());
   const { cli, asked } = await agentWith(
@@ -71,10 +73,13 @@ it('lists troubled instances first with their reasons, and asks only live owners
       on('other', { service: '', ...critical }),
     ],
     {
-      outputs: async () => [
-        { ...result, ranAt: 10_000 },
-        { ...result, name: 'tcp', status: 'passing' },
-      ],
+      outputs: async (node) =>
+        node === 'c'
+          ? []
+          : [
+              { ...result, ranAt: 10_000 },
+              { ...result, name: 'tcp', status: 'passing' },
+            ],
       outdated: '3 of 6 members failed.',
     },
   );
@@ -100,7 +105,85 @@ passing      a     10.0.0.1:80  1
 3 of 6 instances usable
 `,
   });
-  expect(asked).toEqual(['d']);
+  expect(asked.toSorted()).toEqual(['c', 'd']);
+});
+
+/** The owner `c` has already left the status that gossip shows, and `d` is of an older release. */
+async function incident(scene: Scene = {}, agesMs = [252_000, 600_000, 600_001]) {
+  vi.setSystemTime(1_000_000);
+  onTestFinished(() => void vi.useRealTimers());
+  const changes = [agesMs.map((ageMs) => ({ status: 'critical', ageMs }) as const)];
+  const history = { status: 'critical', ageMs: 252_000, changes };
+  const draining = { mode: 'draining' } as const;
+  const { cli } = await agentWith(
+    [on('a', { nodeStatus: 'failed' }), on('b', critical), on('c', draining), on('d', draining)],
+    {
+      failed: [['a', 900_000]],
+      outputs: async (node) => ({
+        // The owner's clock is hours ahead.
+        outputs: node === 'b' ? [{ ...result, ranAt: 9_000_000 }] : [],
+        history: node === 'd' ? undefined : history,
+      }),
+      ...scene,
+    },
+  );
+  return cli;
+}
+
+it('shows the known ages in a column on a terminal', async () => {
+  const { out } = await (await incident({ columns: 80 })).run('instances web');
+  expect(out.match(/^\w.{23}(?= )/gm)).toEqual([
+    'failed    15 min      a ',
+    'critical  4 min 12 s  b ',
+    'draining  -           c ',
+    'draining  -           d ',
+  ]);
+});
+
+it('shows ages and changes in a pipe without a new line or column', async () => {
+  expect((await (await incident()).run('instances web')).out)
+    .toBe(`STATUS    NODE  ADDRESS      WEIGHT
+failed    a     10.0.0.1:80  1
+  member a has failed; for the cause, run: folkmoot why a (failed for 15 min)
+critical  b     10.0.0.1:80  1
+  check 'http' is critical (checked 0s ago), changed 2 times in 10 min (critical for 4 min 12 s)
+    refused
+draining  c     10.0.0.1:80  1
+  draining: it gets no new requests
+draining  d     10.0.0.1:80  1
+  draining: it gets no new requests
+
+0 of 4 instances usable
+`);
+});
+
+it('gives the times in JSON by its own clock, and null for an unknown one', async () => {
+  const { out } = await (await incident({}, [5_000])).run('instances -format=json web');
+  expect(JSON.parse(out)).toMatchObject([
+    { troubleSince: 100_000 },
+    { troubleSince: 748_000, failingChecks: [{ changes: [{ status: 'critical', at: 995_000 }] }] },
+    { troubleSince: null },
+    { troubleSince: null },
+  ]);
+});
+
+it.each([
+  [0, ''],
+  [1, ', changed once in 10 min'],
+  [32, ', changed at least 32 times in 10 min'],
+])('describes %i recent changes as “%s”', async (count, text) => {
+  const cli = await incident({}, Array<number>(count).fill(1_000));
+  expect((await cli.run('instances web')).out).toContain(`ago)${text} (critical for`);
+});
+
+it.each([
+  [-60_000, '1 s'],
+  [59_600, '1 min'],
+  [3_605_000, '1 h'],
+  [187_260_000, '2 d 4 h'],
+])('shows an age of %i ms as %s', async (ageMs, text) => {
+  const cli = await incident({ failed: [['a', ageMs]] });
+  expect((await cli.run('instances web')).out).toContain(`(failed for ${text})`);
 });
 
 it('asks eight owners at a time among 1,000 instances, and a silent owner only once', async () => {

@@ -1,0 +1,62 @@
+/**
+ * What the owner of an instance tells about its past statuses. The owner sends ages instead of times, so that the
+ * clocks of two machines need not agree.
+ */
+
+import type { CheckOutput, CheckStatus } from './service.ts';
+
+/** Maximum number of status changes that an owner remembers for each check. */
+export const statusChangesMax = 32;
+
+const recentMinutes = 10;
+const units = ['d', 'h', 'min', 's'];
+
+export interface StatusChange {
+  /** The status that the check got. */
+  readonly status: CheckStatus;
+  readonly ageMs: number;
+}
+
+export interface StatusHistory {
+  /** The mode of the instance, or its health if it is serving. */
+  readonly status: string;
+  /** For each check, in the order of the outputs, its latest changes. The newest comes first. */
+  readonly changes: readonly (readonly StatusChange[])[];
+  /** How long the instance has had `status`. Unknown if that began before a restart. */
+  readonly ageMs?: number | undefined;
+}
+
+/** An owner's answer to a request for the outputs of an instance's checks. */
+export interface OutputsAnswer {
+  readonly outputs: readonly CheckOutput[];
+  /** Older releases and backends give none. */
+  readonly history?: StatusHistory | undefined;
+}
+
+/** How long an instance has had the troubled `status` that a reader shows. Its owner may already have another one. */
+export function troubleAgeMs(
+  status: string,
+  history: StatusHistory | undefined,
+): number | undefined {
+  return status !== 'passing' && history?.status === status ? history.ageMs : undefined;
+}
+
+/** Formats an age in at most two units, such as `4 min 12 s`. The least is `1 s`. */
+export function formatAge(ageMs: number): string {
+  const seconds = Math.max(1, Math.round(ageMs / 1_000));
+  const counts = [seconds / 86_400, (seconds / 3_600) % 24, (seconds / 60) % 60, seconds % 60];
+  const parts = counts.map((count, at) => (count < 1 ? '' : `${Math.floor(count)} ${units[at]}`));
+  const first = parts.findIndex(Boolean);
+  return parts
+    .slice(first, first + 2)
+    .join(' ')
+    .trimEnd();
+}
+
+/** Says how often a check has changed lately, given the ages of its changes. Returns `''` if it has not. */
+export function changesText(agesMs: readonly number[]): string {
+  const count = agesMs.filter((ageMs) => ageMs <= recentMinutes * 60_000).length;
+  if (count === 0) return '';
+  const times = count === 1 ? 'once' : `${count} times`;
+  return `changed ${count < statusChangesMax ? times : `at least ${times}`} in ${recentMinutes} min`;
+}
