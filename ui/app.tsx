@@ -109,12 +109,20 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   useEffect(() => {
     document.title = tabTitle;
   }, [tabTitle]);
-  const counts: Readonly<Record<string, string>> = {
-    services: sumText(services.length, [[ill, 'in trouble']]),
-    nodes: sumText(nodes.length, [
-      [failed, 'failed'],
-      [suspect, 'suspect'],
-    ]),
+  const counts: Readonly<Record<string, JSX.Element>> = {
+    services: (
+      <span class="count">
+        {countText(services.length)}
+        <Badge count={ill} text="in trouble" tone="bad" />
+      </span>
+    ),
+    nodes: (
+      <span class="count">
+        {countText(nodes.length)}
+        <Badge count={failed} text="failed" tone="bad" />
+        <Badge count={suspect} text="suspect" tone="warn" />
+      </span>
+    ),
   };
   return (
     <header>
@@ -126,7 +134,7 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
           const isCurrent = isKnown ? name === current : name === firstView;
           return (
             <a key={name} href={linkTo([name])} aria-current={isCurrent ? 'page' : undefined}>
-              {title} {counts[name] !== undefined && <span class="count">{counts[name]}</span>}
+              {title} {counts[name]}
             </a>
           );
         })}
@@ -136,9 +144,23 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   );
 }
 
-function sumText(all: number, parts: readonly (readonly [number, string])[]): string {
-  const named = parts.filter(([count]) => count > 0).map(([count, what]) => `${count} ${what}`);
-  return [countText(all), ...named].join(', ');
+interface BadgeProps {
+  readonly count: number;
+  readonly text: string;
+  readonly tone: 'bad' | 'warn';
+}
+
+/** Sets a number of problems apart from the total. A screen reader gets a comma between the two. */
+function Badge({ count, text, tone }: BadgeProps): JSX.Element | null {
+  if (count === 0) return null;
+  return (
+    <>
+      <span class="spoken">, </span>
+      <span class={`badge ${tone}`}>
+        {countText(count)} {text}
+      </span>
+    </>
+  );
 }
 
 /** Returns the current route. After navigation, focuses the new heading so that screen readers announce it. */

@@ -56,7 +56,7 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
                   <a href={linkTo(['nodes', name])}>{name}</a>
                 </th>
                 <td class="value">{rttText(rttMs)}</td>
-                <td>
+                <td class="value">
                   <a href={linkTo(['map'], { from: name })}>from here</a>
                 </td>
               </tr>

@@ -2,10 +2,10 @@
 
 import type { JSX } from 'preact';
 
-import { instanceStatusOf, troubleOf } from '../src/model/service-summary.ts';
-import type { ShownReasons } from '../src/ports/ui/protocol.ts';
+import { instanceStatusOf, troubleOf, worstInstanceFirst } from '../src/model/service-summary.ts';
+import type { ShownInstance, ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
-import { Outputs } from './outputs.tsx';
+import { Outputs, useOutputs } from './outputs.tsx';
 import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
@@ -16,6 +16,7 @@ import { useAnswer } from './use-answer.ts';
 export function Node({ cluster, route }: ViewProps): JSX.Element {
   const [, name = ''] = route.path;
   const node = cluster.nodes.get(name);
+  const own = cluster.nodeRecords.get(name);
   return (
     <>
       <div class="bar">
@@ -28,7 +29,7 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
         )}
       </div>
       <Why name={name} cluster={cluster} />
-      <NodeChecks name={name} cluster={cluster} />
+      {own !== undefined && <NodeChecks own={own} />}
       {node !== undefined && <NodeServices name={name} route={route} cluster={cluster} />}
     </>
   );
@@ -39,14 +40,13 @@ interface OfNodeProps {
   readonly cluster: ShownCluster;
 }
 
-function NodeChecks({ name, cluster }: OfNodeProps): JSX.Element | null {
-  const own = cluster.nodeRecords.get(name);
-  if (own === undefined) return null;
+function NodeChecks({ own }: { readonly own: ShownInstance }): JSX.Element {
+  const loaded = useOutputs(own, own.checks.length > 0);
   return (
     <>
       <h2>Checks of the node</h2>
       {own.mode === 'maintenance' && <p>It is {troubleOf(own)}</p>}
-      {own.checks.length > 0 && <Outputs instance={own} />}
+      {own.checks.length > 0 && <Outputs instance={own} loaded={loaded} />}
     </>
   );
 }
@@ -63,7 +63,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
         {all.length > 0 && <Search route={route} label="Search by name, address or status" />}
       </div>
       <Rows
-        items={found}
+        items={found.toSorted(worstInstanceFirst)}
         columns={['Status', 'Service', 'Address', 'Trouble']}
         caption={`Services of ${name}`}
         none={all.length === 0 ? 'It offers no service.' : 'No service matches the search.'}

@@ -1,24 +1,33 @@
 /** Shows the latest output of an instance's checks. The agent fetches it from the instance's node. */
 
 import type { JSX } from 'preact';
-import { useLayoutEffect } from 'preact/hooks';
 
-import type { CheckOutput } from '../src/model/service.ts';
+import { changesText } from '../src/model/status-history.ts';
+import type { OutputsAnswer, StatusChange } from '../src/model/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Mark, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';
+import type { Loaded } from './use-answer.ts';
 
 /** The polling interval. Polling is needed because an output can change while the status stays the same. */
 const againMs = 5_000;
 
-export interface OutputsProps {
-  readonly instance: ShownInstance;
-  /** Gets the outputs whenever they have arrived. */
-  readonly onLoad?: ((outputs: readonly CheckOutput[]) => void) | undefined;
+const changesShown = 5;
+
+/** Polls the owner of an instance while `isWanted`. A failed node is not asked. */
+export function useOutputs(instance: ShownInstance, isWanted: boolean): Loaded<OutputsAnswer> {
+  const { node, id, checks, nodeStatus } = instance;
+  const path = isWanted && nodeStatus !== 'failed' ? 'outputs' : undefined;
+  return useAnswer(path, { node, id, history: '' }, againMs, checks);
 }
 
-export function Outputs({ instance, onLoad }: OutputsProps): JSX.Element {
-  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} onLoad={onLoad} />;
+interface OutputsProps {
+  readonly instance: ShownInstance;
+  readonly loaded: Loaded<OutputsAnswer>;
+}
+
+export function Outputs({ instance, loaded }: OutputsProps): JSX.Element {
+  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} loaded={loaded} />;
   return (
     <ul class="outputs">
       {instance.checks.map(({ name, status }) => (
@@ -30,17 +39,8 @@ export function Outputs({ instance, onLoad }: OutputsProps): JSX.Element {
   );
 }
 
-function LiveOutputs({ instance, onLoad }: OutputsProps): JSX.Element {
-  const { node, id, checks } = instance;
-  const { value, error } = useAnswer<readonly CheckOutput[]>(
-    'outputs',
-    { node, id },
-    againMs,
-    checks,
-  );
-  useLayoutEffect(() => {
-    if (value !== undefined) onLoad?.(value);
-  }, [value]);
+function LiveOutputs({ instance: { checks }, loaded }: OutputsProps): JSX.Element {
+  const { value, error } = loaded;
   if (value === undefined) {
     // Until the outputs arrive, show the name and status of each check.
     const known = checks.map(({ name, status }) => (
@@ -57,7 +57,7 @@ function LiveOutputs({ instance, onLoad }: OutputsProps): JSX.Element {
   }
   return (
     <ul class="outputs">
-      {value.map(({ name, status, kind, output, ranAt, tookMs }) => (
+      {value.outputs.map(({ name, status, kind, output, ranAt, tookMs }, index) => (
         <li key={name}>
           <Mark is={status} /> {name}
           <span class="also">
@@ -71,8 +71,30 @@ function LiveOutputs({ instance, onLoad }: OutputsProps): JSX.Element {
             )}
           </span>
           {output !== '' && <pre>{output}</pre>}
+          <Changes changes={value.history?.changes[index] ?? []} loadedAt={loaded.at} />
         </li>
       ))}
     </ul>
+  );
+}
+
+interface ChangesProps {
+  readonly changes: readonly StatusChange[];
+  readonly loadedAt: number;
+}
+
+function Changes({ changes, loadedAt }: ChangesProps): JSX.Element | null {
+  if (changes.length === 0) return null;
+  return (
+    <div class="changes also">
+      {changesText(changes.map(({ ageMs }) => ageMs)) || 'changed earlier'}:
+      <ol aria-label="Latest changes, the newest first">
+        {changes.slice(0, changesShown).map(({ status, ageMs }, index) => (
+          <li key={index}>
+            <When at={loadedAt - ageMs} now={Date.now()} /> <Mark is={status} />
+          </li>
+        ))}
+      </ol>
+    </div>
   );
 }

@@ -6,9 +6,11 @@ import { useState } from 'preact/hooks';
 import { nameKey } from '../src/model/service.ts';
 import type { CheckOutput } from '../src/model/service.ts';
 import { instanceStatusOf, troubleOf, worstInstanceFirst } from '../src/model/service-summary.ts';
+import { formatAge, troubleAgeMs } from '../src/model/status-history.ts';
+import type { OutputsAnswer } from '../src/model/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
-import { Outputs } from './outputs.tsx';
-import type { OutputsProps } from './outputs.tsx';
+import type { ShownCluster } from './cluster.ts';
+import { Outputs, useOutputs } from './outputs.tsx';
 import { Partitions } from './partitions.tsx';
 import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
@@ -21,9 +23,12 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const all = cluster.instancesOf(service);
   const usable = all.filter(({ isUsable }) => isUsable).length;
   const counts = cluster.partitions.get(nameKey(service));
-  // Only an open row fetches its outputs. They are kept here, so that the search finds them while the row is hidden.
-  const [outputs] = useState(() => new Map<string, readonly CheckOutput[]>());
-  const found = search(all, words, (one) => rowText(one, outputs.get(placeOf(one)) ?? []));
+  // Only an open or troubled row asks its owner. The answer is kept here, so that the search finds a hidden row by it.
+  const [answers] = useState(() => new Map<string, OutputsAnswer>());
+  const found = search(all, words, (one) => {
+    const answer = answers.get(placeOf(one));
+    return `${rowText(one, answer?.outputs ?? [])} ${ageText(one, answer, cluster)}`;
+  });
   return (
     <>
       <div class="bar">
@@ -46,7 +51,8 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
           <InstanceRows
             key={placeOf(instance)}
             instance={instance}
-            onLoad={(loaded) => outputs.set(placeOf(instance), loaded)}
+            cluster={cluster}
+            answers={answers}
           />
         )}
       />
@@ -74,33 +80,55 @@ function rowText(instance: ShownInstance, outputs: readonly CheckOutput[]): stri
   ].join(' ');
 }
 
-function InstanceRows({ instance, onLoad }: OutputsProps): JSX.Element {
-  const { node, id, service, address, checks, nodeStatus } = instance;
-  const { taggedAddresses, maintenanceReason, nodeMaintenanceReason } = instance;
+/** Says how long a troubled instance has had its status. Returns `''` if that is unknown. */
+function ageText(
+  instance: ShownInstance,
+  answer: OutputsAnswer | undefined,
+  cluster: ShownCluster,
+): string {
+  const member = cluster.nodes.get(instance.node);
+  const ageMs =
+    member?.status === 'failed'
+      ? cluster.now() - member.since
+      : troubleAgeMs(instanceStatusOf(instance), answer?.history);
+  return ageMs === undefined ? '' : `for ${formatAge(ageMs)}`;
+}
+
+interface InstanceProps {
+  readonly instance: ShownInstance;
+  readonly cluster: ShownCluster;
+  readonly answers: Map<string, OutputsAnswer>;
+}
+
+function InstanceRows({ instance, cluster, answers }: InstanceProps): JSX.Element {
+  const { node, id, service, checks, nodeStatus } = instance;
+  const { maintenanceReason, nodeMaintenanceReason } = instance;
   const reason = maintenanceReason || nodeMaintenanceReason;
   const isIll = troubleOf(instance) !== '' && checks.length > 0 && nodeStatus !== 'failed';
   // `undefined` until the user expands or collapses the checks. Until then, the check status decides.
   const [choice, setChoice] = useState<boolean>();
   const isOpen = choice ?? isIll;
+  const isWanted = isOpen || instanceStatusOf(instance) !== 'passing';
+  const loaded = useOutputs(instance, isWanted);
+  const place = placeOf(instance);
+  const answer = loaded.value ?? answers.get(place);
+  // An age would stand still while no answers arrive.
+  const isCurrent = isWanted && loaded.error === undefined;
+  if (answer !== undefined) answers.set(place, isCurrent ? answer : { outputs: answer.outputs });
+  const age = ageText(instance, answers.get(place), cluster);
   return (
     <>
       <tr class={isOpen ? 'open' : ''}>
         <td class="status">
           <Mark is={instanceStatusOf(instance)} />
-          {reason && <div class="also">{reason}</div>}
+          {age && <div class="also age">{age}</div>}
+          {reason && <div class="also reason">{reason}</div>}
         </td>
         <th scope="row">
           <a href={linkTo(['nodes', node])}>{node}</a>
           {id !== service && <span class="also"> {id}</span>}
         </th>
-        <td class="address">
-          {address}
-          {taggedAddresses.map(([name, tagged]) => (
-            <div class="also" key={name}>
-              {name}: {tagged}
-            </div>
-          ))}
-        </td>
+        <Addresses instance={instance} />
         <td class="checks">
           {checks.length === 0 ? (
             <span class="also">none</span>
@@ -117,11 +145,24 @@ function InstanceRows({ instance, onLoad }: OutputsProps): JSX.Element {
       {isOpen && (
         <tr class="detail">
           <td colSpan={5}>
-            <Outputs instance={instance} onLoad={onLoad} />
+            <Outputs instance={instance} loaded={loaded} />
           </td>
         </tr>
       )}
     </>
+  );
+}
+
+function Addresses({ instance }: Pick<InstanceProps, 'instance'>): JSX.Element {
+  return (
+    <td class="address">
+      {instance.address}
+      {instance.taggedAddresses.map(([name, tagged]) => (
+        <div class="also" key={name}>
+          {name}: {tagged}
+        </div>
+      ))}
+    </td>
   );
 }
 
