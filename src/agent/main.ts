@@ -4,6 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { basename } from 'node:path';
+import util from 'node:util';
 
 import { argumentBytes } from './argument-bytes.ts';
 import { catchSignals } from './process-signals.ts';
@@ -53,6 +54,9 @@ const earlySignals = process.argv[2] === 'agent' ? catchSignals() : undefined;
 nameProcess();
 // On Node.js 22 and later, cache the compiled code of all modules that are loaded after this point.
 (nodeModule as { enableCompileCache?: () => unknown }).enableCompileCache?.();
+
+// Node.js 21.0 to 21.6 lack this function. The command is built as CommonJS, so its imports see the fallback.
+util.styleText ??= (_style, text) => text;
 
 const hasColour = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
 

@@ -1,6 +1,6 @@
 /** Builds the service registration for a server: its address, its port and its checks. */
 
-import type { Cluster } from 'node:cluster';
+import cluster from 'node:cluster';
 import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
@@ -10,7 +10,6 @@ import { formatAddress } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { abortable } from '../../node/abort.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
-import { realProcess } from '../../system/built-ins/modules.ts';
 import type { ServiceOptions } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
@@ -50,7 +49,7 @@ export function ownCheckOf(server: Server, options: ServeOptions): OwnCheck {
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
-  const { isWorker } = realProcess.getBuiltinModule('node:cluster') as unknown as Cluster;
+  const { isWorker } = cluster;
   if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
     return directCheckOf(options);
   }

@@ -1,0 +1,40 @@
+/** The package works without the functions that Node.js 21 and the early releases of 22 lack. */
+
+import { fileURLToPath } from 'node:url';
+
+import { createRegistry } from 'folkmoot/registry';
+import { expect, it } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { at, embed } from '../node/embedded.ts';
+
+const beside = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+
+function start(program: string, ...args: string[]): Child {
+  return new Child({
+    command: process.execPath,
+    args: ['--require', beside('early-node.cjs'), beside(program), ...args],
+    env: { NO_COLOR: '', TERM: 'xterm' },
+  });
+}
+
+it('a program serves a server, and exchanges packets with a later Node.js', async () => {
+  await using later = await embed('later');
+  const registry = await createRegistry(later);
+  const options = { name: 'early', bind: '127.0.0.1:0', seeds: [at(later)], logger: false };
+  await using child = start('../serving/worker-program.mjs', JSON.stringify({ options }));
+  await waitFor(() => child.hasEnded || registry.resolve('web').length === 1);
+  expect(child.hasEnded, child.text()).toBe(false);
+  // A coordinate comes only with an acknowledgement over UDP.
+  await waitFor(async () =>
+    (await later.nearest()).some(({ name, rttMs }) => name === 'early' && rttMs !== undefined),
+  );
+});
+
+it('the command prints to a terminal without colours', async () => {
+  await using child = start('../../../dist/agent/main.js', 'start', '--bind=127.0.0.1:0');
+  await waitFor(() => child.hasEnded || / member |styleText/.test(child.text()));
+  expect(child.text()).toContain(' member ');
+  expect(child.text()).not.toContain('styleText');
+});
