@@ -350,10 +350,16 @@ export interface Registry extends AsyncDisposable {
     options?: FollowServiceOptions<ServiceMeta>,
   ): Following<ServiceInstance>;
   // `Omit` lets a look-up take a client's options, whose `where` is typed for metadata that is not parsed.
+  // `Parameters<…>` reads only the last overload, so each look-up ends with one that has no union.
   follow<Meta>(
     definition: ServiceDefinition<never, Meta>,
     follower: Follower<ServiceInstance<Meta>>,
     options?: FollowServiceOptions<NoInfer<Meta>> | Omit<FollowServiceOptions, 'where'>,
+  ): Following<ServiceInstance<Meta>>;
+  follow<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    follower: Follower<ServiceInstance<Meta>>,
+    options?: FollowServiceOptions<unknown extends Meta ? any : NoInfer<Meta>>,
   ): Following<ServiceInstance<Meta>>;
   /** The services that this node has registered, keyed by service id. */
   readonly registrations: ReadonlyMap<string, Registration>;
@@ -371,11 +377,19 @@ export interface Registry extends AsyncDisposable {
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions<NoInfer<Meta>> | Omit<ResolveOptions, 'where'>,
   ): readonly ServiceInstance<Meta>[];
+  resolve<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    options?: ResolveOptions<unknown extends Meta ? any : NoInfer<Meta>>,
+  ): readonly ServiceInstance<Meta>[];
   /** Returns the instance that `resolve` would return first, or `undefined` if there is none. */
   pick(service: string, options?: ResolveOptions<ServiceMeta>): ServiceInstance | undefined;
   pick<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions<NoInfer<Meta>> | Omit<ResolveOptions, 'where'>,
+  ): ServiceInstance<Meta> | undefined;
+  pick<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    options?: ResolveOptions<unknown extends Meta ? any : NoInfer<Meta>>,
   ): ServiceInstance<Meta> | undefined;
   /**
    * Emits a service's current instances on subscription, then each change. Completes when the node shuts down.
@@ -389,6 +403,10 @@ export interface Registry extends AsyncDisposable {
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: WatchOptions<NoInfer<Meta>> | Omit<WatchOptions, 'where'>,
+  ): Observable<ChangeSet<Meta>>;
+  watch<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    options?: WatchOptions<unknown extends Meta ? any : NoInfer<Meta>>,
   ): Observable<ChangeSet<Meta>>;
   /**
    * Waits until at least `min` instances are usable, and returns them as `resolve` does.
@@ -406,6 +424,10 @@ export interface Registry extends AsyncDisposable {
   waitFor<Meta>(
     definition: ServiceDefinition<never, Meta>,
     options?: WaitForOptions<NoInfer<Meta>> | Omit<WaitForOptions, 'where'>,
+  ): Promise<readonly ServiceInstance<Meta>[]>;
+  waitFor<Meta>(
+    definition: ServiceDefinition<never, Meta>,
+    options?: WaitForOptions<unknown extends Meta ? any : NoInfer<Meta>>,
   ): Promise<readonly ServiceInstance<Meta>[]>;
   /** Emits {@link services} on subscription, and after each change. */
   readonly services$: Observable<ReadonlyMap<string, ServiceSummary>>;

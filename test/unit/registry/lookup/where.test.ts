@@ -158,6 +158,13 @@ describe('resolve and pick', () => {
     registry.watch(api, { where: isNew });
   });
 
+  it('are part of the option types that a program derives from the methods', () => {
+    type LookUp = Parameters<Registry['resolve' | 'pick' | 'watch' | 'waitFor']>[1];
+    type Options = NonNullable<LookUp | Parameters<Registry['follow']>[2]>;
+    expectTypeOf<Options['where']>().toEqualTypeOf<ResolveOptions['where']>();
+    expectTypeOf<ResolverOptions>().toExtend<Parameters<Registry['watch']>[1]>();
+  });
+
   it('narrow both registries of a dual registry', async () => {
     const [read, shadow] = [await open(), await open({ b: '2', c: '2', e: '1' })];
     const registry = dualRegistry({ read: read.registry, shadow: shadow.registry });
