@@ -79,6 +79,40 @@ describe('a served server whose port is in use', () => {
   );
 });
 
+describe('a search for a free port', () => {
+  const idsIn = (registry: Registry) => [...registry.registrations.keys()].sort();
+
+  it.each([true, false])('lists only the attempt that succeeds; with close: %s', (closes) =>
+    play(async (registry) => {
+      for (const port of [80, 81]) createServer().listen(port);
+      const server = createServer();
+      await registry.serve('web', server, { id: 'web-1' });
+      for (const port of [80, 81, 82]) {
+        for (const id of [`web-${port}`, `${port}-v2`]) await registry.serve('web', server, { id });
+        await once(server.listen(port), port < 82 ? 'error' : 'listening');
+        if (port < 82 && closes) await once(server.close(), 'close');
+      }
+      await sleep(1_000);
+      expect(idsIn(registry)).toEqual(['82-v2', 'web-1', 'web-82']);
+      expect(readinessOf(registry).status).toBe('ready');
+    }),
+  );
+
+  it('keeps the services of one name that are added between and after the attempts', () =>
+    play(async (registry) => {
+      const predecessor = createServer().listen(80);
+      const server = createServer();
+      await registry.serve('web', server, { id: 'web-80' });
+      await once(server.listen(80), 'error');
+      await once(server.close(), 'close');
+      for (const id of ['admin-80', 'web-801-2']) await registry.serve('web', server, { id });
+      predecessor.close();
+      await once(server.listen(80), 'listening');
+      await registry.serve('web', server, { id: 'web-443', port: 443 });
+      expect(idsIn(registry)).toEqual(['admin-80', 'web-443', 'web-80', 'web-801-2']);
+    }));
+});
+
 describe('a served server that closes before it has listened', () => {
   async function serve(registry: Registry) {
     const steps: string[] = [];

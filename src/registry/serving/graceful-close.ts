@@ -67,6 +67,14 @@ export class GracefulClose implements SharedServer {
     for (const service of this.services) service.resume();
   }
 
+  /** Called with the outcome of an attempt to listen. */
+  tried(port: number | undefined, isListening: boolean): void {
+    for (const service of this.services) {
+      if (service.awaitsListen) service.failedPort ??= port;
+      if (isListening && service.failedPort === port) service.failedPort = undefined;
+    }
+  }
+
   /** Stops all services, and calls `onStopped` when the server has closed. */
   stopAll(onStopped: (() => void) | undefined, deadline?: AbortSignal): void {
     const stops = Array.from(this.services, (service) => service.closeBy(deadline));

@@ -1,6 +1,8 @@
 /** Prepares a server of `node:http`, `https`, `http2` or `net` for serving. */
 
-import type { Server } from 'node:net';
+import { errorMonitor } from 'node:events';
+import type { EventEmitter } from 'node:events';
+import type { AddressInfo, Server } from 'node:net';
 
 import { inNextTurn, nextTick } from '../../system/next-turn.ts';
 import { GracefulClose } from './graceful-close.ts';
@@ -94,7 +96,18 @@ function prepare(server: Server): NodeServer {
     closer.stopAll(callback);
     return server;
   };
+  reportAttempts(server, closer);
   return { traffic, closer };
+}
+
+function reportAttempts(server: Server, closer: GracefulClose): void {
+  // Unlike a listener of `error`, the monitor leaves an unhandled error unhandled.
+  (server as EventEmitter).on(errorMonitor, (error?: { port?: number }) =>
+    closer.tried(error?.port, false),
+  );
+  server.prependListener('listening', () =>
+    closer.tried((server.address() as AddressInfo | null)?.port, true),
+  );
 }
 
 function interceptorsOf(

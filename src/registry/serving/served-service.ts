@@ -68,6 +68,8 @@ export interface ServedParts {
 export class ServedService implements Served, RunningServer {
   /** Whether the program has closed the server before it listened. */
   wasClosed = false;
+  /** The first port on which the server has tried to listen for this service, unless it has got that port. */
+  failedPort: number | undefined;
   #registered = new Deferred<Registration>();
   #isRejected = false;
   readonly #parts: ServedParts;
@@ -88,8 +90,8 @@ export class ServedService implements Served, RunningServer {
     this.#parts = parts;
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
     for (const other of parts.server.services) {
-      // The program calls `serve` for each attempt to listen.
-      if (other.wasClosed && other.#id === this.#id) other.#retire();
+      // The program calls `serve` for each attempt to listen, perhaps with the port in the id.
+      if (this.#replaces(other)) other.#retire();
     }
     parts.server.services.add(this);
   }
@@ -230,6 +232,17 @@ export class ServedService implements Served, RunningServer {
 
   get #id(): string {
     return this.#parts.options.id ?? this.name;
+  }
+
+  /** Whether `other` is left from a failed attempt. The name cannot tell, because two services may share it. */
+  #replaces(other: ServedService): boolean {
+    if (other.#id === this.#id) return other.wasClosed;
+    if (other.failedPort === undefined) return false;
+    const [before, now] = [other.#id.split(/(\d+)/), this.#id.split(/(\d+)/)];
+    return (
+      before.length === now.length &&
+      before.every((part, index) => part === now[index] || part === `${other.failedPort}`)
+    );
   }
 
   /** Ends the service at once, and leaves the server to its successor. */

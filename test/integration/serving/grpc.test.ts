@@ -28,8 +28,11 @@ function prices() {
   return { server, held };
 }
 
-function bind(server: Server): Promise<number> {
-  return promisify(server.bindAsync.bind(server))(`${ip}:0`, ServerCredentials.createInsecure());
+function bind(server: Server, port = 0): Promise<number> {
+  return promisify(server.bindAsync.bind(server))(
+    `${ip}:${port}`,
+    ServerCredentials.createInsecure(),
+  );
 }
 
 function clientOf(target: string | number) {
@@ -60,6 +63,18 @@ describe.concurrent('a served gRPC server', () => {
     await one.registry.serve('prices', server, { checks: [{ grpc: true }] });
     const port = early ?? (await bind(server));
     expect(await one.registry.waitFor('prices')).toMatchObject([{ address: ip, port }]);
+  });
+
+  it('is registered only for the attempt that finds a free port', async () => {
+    await using one = await member();
+    const [{ server }, other] = [prices(), prices().server];
+    const taken = await bind(other);
+    await one.registry.serve('prices', server, { id: `prices-${taken}` });
+    await expect(bind(server, taken)).rejects.toThrow('EADDRINUSE');
+    other.forceShutdown();
+    const served = await one.registry.serve('prices', server, { id: 'prices-0' });
+    await Promise.all([bind(server), served.registered]);
+    expect([...one.registry.registrations.keys()]).toEqual(['prices-0']);
   });
 
   it('is registered if it is still binding', async () => {
