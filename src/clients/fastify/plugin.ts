@@ -1,3 +1,5 @@
+import type { AddressInfo } from 'node:net';
+
 import type { FastifyInstance } from 'fastify';
 
 import { demandRegistry } from '../client-options.ts';
@@ -38,7 +40,7 @@ declare module 'fastify' {
  *
  * const app = fastify();
  * await app.register(folkmoot, { registry, service: 'web' });
- * await app.listen({ host: '0.0.0.0', port: 8080 });
+ * await app.listen({ host: '', port: 8080 }); // All IPv4 and IPv6 addresses.
  * ```
  */
 export async function folkmoot(
@@ -84,6 +86,8 @@ function servedService(
   const options = copyOf(given);
   let isClosing = false;
   server.addHook('preClose', async () => void (isClosing = true));
+  // For `localhost`, Fastify may open a second server. Only the main server stops gracefully, so register that one.
+  const address = (): AddressInfo => addressInfo(root.server.address());
   return new ServedService({
     service,
     options,
@@ -91,11 +95,8 @@ function servedService(
     // Fastify ends its own `close` with a call of the Node.js server's `close`, which is graceful from here on.
     server: nodeServerOf(root.server).closer,
     log: server.log,
-    // For `localhost`, Fastify may open a second server. Only the main server stops gracefully, so register that one.
-    register: (marked) =>
-      registry.register(
-        marked(serviceInput(options, ownCheck, addressInfo(root.server.address()))),
-      ),
+    address,
+    register: (marked) => registry.register(marked(serviceInput(options, ownCheck, address()))),
     // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
     // stop. `root.close` would wait for that hook, which would be a deadlock.
     closeFramework: async () => (isClosing ? undefined : root.close()),

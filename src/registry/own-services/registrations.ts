@@ -1,5 +1,7 @@
 /** Manages this node's services. Also manages node maintenance, and the heartbeat for event-loop checks. */
 
+import { isIPv6 } from 'node:net';
+
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
@@ -134,6 +136,7 @@ export class Registrations {
       }
       await registration.begin(resumed);
       this.#warnOfLoopback(registration);
+      this.#warnOfIpVersion(registration, input);
       return registration;
     });
   }
@@ -281,6 +284,17 @@ export class Registrations {
     const text =
       'a service is registered at an address that other machines cannot reach: listen on all addresses, or give the one where it is reached';
     log.warn({ service, id, address, nodeAddress }, text);
+  }
+
+  /** The server's own check cannot see this mistake, because it connects to 127.0.0.1. */
+  #warnOfIpVersion({ service, id, instance }: LocalRegistration, input: ServiceInput): void {
+    const { log, nodeAddress } = this.#options;
+    const address = instance?.address ?? nodeAddress;
+    // A given address may be that of a proxy.
+    if (!serverOf(input)?.isIpv4Only || input.address || !isIPv6(address)) return;
+    const text =
+      "a server on 0.0.0.0 accepts only IPv4, but is registered at the IPv6 address of its node: listen on '::', or set the option address to an IPv4 address";
+    log.warn({ service, id, address }, text);
   }
 
   async #changed(isRenewal: boolean): Promise<void> {

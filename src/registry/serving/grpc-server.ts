@@ -64,7 +64,7 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
 
 /** Chooses among the server's listeners: the one on `port`, or else the first that has a port. */
 function addressOf(listeners: readonly Server[] | undefined, port = 0): AddressInfo {
-  if (listeners === undefined) return { address: '0.0.0.0', family: 'IPv4', port };
+  if (listeners === undefined) return { address: '::', family: 'IPv6', port };
   const all = listeners.map((listener) => listener.address());
   const ports = all.filter((address) => typeof address === 'object' && address !== null);
   return addressInfo(ports.find((address) => address.port === port) ?? ports[0] ?? all[0]);

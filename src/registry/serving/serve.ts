@@ -42,6 +42,7 @@ export async function serve(
     lifetimes: lifetimesOf(registry),
     server: endpoint.share(),
     log,
+    address: () => endpoint.address(),
     // The cast is safe, because `register` takes the same options for a service name and for a definition.
     register: (marked) =>
       registry.register(

@@ -1,5 +1,6 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
+import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { backOffMs } from '../../model/back-off.ts';
@@ -57,6 +58,7 @@ export interface ServedParts {
   readonly lifetimes: readonly Lifetime[];
   readonly server: SharedServer;
   readonly log: Pick<NodeLogger, 'warn'>;
+  address(): AddressInfo;
   /** Registers the service, with options that have gone through `marked`. */
   register(marked: <T extends ServiceOptions>(options: T) => T): Promise<Registration>;
   /** Closes the framework that owns the server. It starts after the drain, and runs while the server closes. */
@@ -264,7 +266,8 @@ export class ServedService implements Served, RunningServer {
   #marked<T extends ServiceOptions>(input: T): T {
     const { lifetimes, options } = this.#parts;
     const builtInChecks = (input.checks ?? []).filter((check) => !options.checks?.includes(check));
-    const server: ServedBy = { builtInChecks, drained: () => this.#draining };
+    const isIpv4Only = this.#parts.address().address === '0.0.0.0';
+    const server: ServedBy = { builtInChecks, isIpv4Only, drained: () => this.#draining };
     return lifetimes.length === 0 ? input : { ...input, [servedBy]: server };
   }
 

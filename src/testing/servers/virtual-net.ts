@@ -1,6 +1,6 @@
 /** `listen` and `connect` of `node:net` for simulated processes. All other code gets the original methods. */
 
-import { Socket } from 'node:net';
+import { isIPv6, Socket } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { clearInterval } from 'node:timers';
 
@@ -98,22 +98,25 @@ function endpointOf(args: readonly unknown[]): Endpoint | undefined {
 function open(
   server: Server & ServerFields,
   process: VirtualProcess,
-  { host = '0.0.0.0', port: wanted }: Endpoint,
+  { host: given, port: wanted }: Endpoint,
 ): Error | undefined {
   const { tcp } = process.world;
   if (tcp === undefined) return undefined;
   const { network, machine } = tcp;
+  const any = isIPv6(machine.ip) && given !== '0.0.0.0' ? '::' : '0.0.0.0';
+  const host = given ?? any;
   const isLoopback = isLoopbackHost(host);
   const isOwn = host === machine.ip || host === machine.name;
   if (!isLoopback && !isOwn && !isWildcard(host)) return listenError('EADDRNOTAVAIL', host, wanted);
   const accepted = (end: TcpEnd): void => accept(server, process, end);
   const port = network.listen(machine, wanted, { process, isLoopback, accepted });
   if (port === undefined) return listenError('EADDRINUSE', host, wanted);
-  const anyOrOwn = isOwn ? machine.ip : '0.0.0.0';
+  const anyOrOwn = isOwn ? machine.ip : any;
   const address = isLoopback ? '127.0.0.1' : anyOrOwn;
+  const family = isIPv6(address) ? 'IPv6' : 'IPv4';
   server._handle = {
     close: () => network.stopListening(machine, port),
-    getsockname: (out) => void Object.assign(out, { address, family: 'IPv4', port }),
+    getsockname: (out) => void Object.assign(out, { address, family, port }),
     ref: () => undefined,
     unref: () => undefined,
   };
