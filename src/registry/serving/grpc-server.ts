@@ -3,6 +3,7 @@
 import type { AddressInfo, Server } from 'node:net';
 
 import { optionError } from '../../model/option-error.ts';
+import { drainAtDisconnect } from './bypassed-close.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';
 import type { MethodTable } from './grpc-health-service.ts';
@@ -126,6 +127,7 @@ class PreparedServer {
       const traffic = new Traffic(listener);
       traffic.interceptors.add(grpcProgressInterceptor(this.#server));
       this.#traffics.set(listener, traffic);
+      drainAtDisconnect(listener, this.closer);
       listener.once('close', () => this.#traffics.delete(listener));
     }
   }

@@ -5,6 +5,7 @@ import type { EventEmitter } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 
 import { inNextTurn, nextTick } from '../../system/next-turn.ts';
+import { interceptDispose, onPortClosed } from './bypassed-close.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { idleTimeoutInterceptor } from './idle-timeout.ts';
 import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
@@ -56,13 +57,27 @@ function prepare(server: Server): NodeServer {
   traffic.interceptors.add(progressInterceptor(server));
   const close = server.close.bind(server);
   let listens = 0;
-  /** The value of `listens` when the program last closed the server before it listened. */
+  /** The value of `listens` when the server last closed without a drain. */
   let listensAtClose: number | undefined;
+  /** The services that lost their port to a close which bypassed `server.close`. */
+  let cutOff: readonly ServedService[] = [];
   const closer = new GracefulClose({
     traffics: () => [traffic],
-    // Closing a closed server would emit `close` for a second time.
-    stopAccepting: (onClosed) =>
-      listens === listensAtClose ? onClosed() : traffic.sparingSessions(() => close(onClosed)),
+    stopAccepting: (onClosed, last) => {
+      // A port that the program has opened since then is not that service's.
+      const isReopened = cutOff.includes(last) && server.listening;
+      if (isReopened) traffic.serving();
+      // Closing a closed server would emit `close` for a second time.
+      if (isReopened || (listens === listensAtClose && !server.listening)) onClosed();
+      else traffic.sparingSessions(() => close(onClosed));
+    },
+  });
+  onPortClosed(server, (hasEmittedClose) => {
+    if (hasEmittedClose) listensAtClose = listens;
+    const services = [...closer.services];
+    if (services.every(({ awaitsListen, isDraining }) => awaitsListen || isDraining)) return;
+    cutOff = services;
+    closer.stopAll(undefined);
   });
   const listen = server.listen.bind(server) as (...args: unknown[]) => Server;
   server.listen = (...args: unknown[]) => {
@@ -93,9 +108,11 @@ function prepare(server: Server): NodeServer {
       };
       return close(() => void finish());
     }
+    cutOff = [];
     closer.stopAll(callback);
     return server;
   };
+  interceptDispose(server);
   reportAttempts(server, closer);
   return { traffic, closer };
 }
