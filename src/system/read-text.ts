@@ -67,7 +67,10 @@ export async function loadBytes(path: string, bytesMax: number): Promise<Buffer>
   try {
     const reading = new Reading(await file.stat(), bytesMax);
     for (;;) {
-      const count = await file.read(reading.chunk).then(({ bytesRead }) => bytesRead, noDataYet);
+      // Without a length, Node.js 21.0 reads nothing.
+      const count = await file
+        .read(reading.chunk, 0, chunkBytes)
+        .then(({ bytesRead }) => bytesRead, noDataYet);
       const bytes = reading.take(count);
       if (bytes !== undefined) return bytes;
       if (!count) await pause(againMs);

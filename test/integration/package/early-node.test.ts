@@ -1,14 +1,18 @@
 /** The package works without the functions that Node.js 21 and the early releases of 22 lack. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { createRegistry } from 'folkmoot/registry';
-import { expect, it } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
+const folder = folderUntil(afterAll);
 const beside = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 function start(program: string, ...args: string[]): Child {
@@ -30,6 +34,15 @@ it('a program serves a server, and exchanges packets with a later Node.js', asyn
   await waitFor(async () =>
     (await later.nearest()).some(({ name, rttMs }) => name === 'early' && rttMs !== undefined),
   );
+});
+
+it('the agent reads its configuration file', async () => {
+  const file = join(folder, 'agent.json');
+  writeFileSync(file, '{ "node_name": "from-the-file" }');
+  const flags = ['-bind=127.0.0.1:0', '-rpc-addr=127.0.0.1:0', `-config-file=${file}`];
+  await using child = start('../../../dist/agent/main.js', 'agent', ...flags);
+  await waitFor(() => child.hasEnded || child.text().includes('Node name'));
+  expect(child.text()).toContain('from-the-file');
 });
 
 it('the command prints to a terminal without colours', async () => {
