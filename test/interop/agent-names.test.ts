@@ -1,4 +1,4 @@
-/** Two agents of one name, a Go agent and a Folkmoot agent, meet: members of both kinds vote, and both keep to it. */
+/** A Go agent and a Folkmoot agent claim the same name. Members of both kinds vote, and both agents obey the result. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

@@ -84,7 +84,7 @@ async function end(agent: GoAgent | FolkmootAgent, what: Case): Promise<number |
   return agent.exitCode();
 }
 
-describeWithPeers('by signals', (peer) => {
+describeWithPeers('at a signal', (peer) => {
   it.for(Object.entries(cases))(
     'a Go agent and a Folkmoot agent end alike: %s',
     async ([name, what]) => {

@@ -1,4 +1,4 @@
-/** Every subcommand of `serf` and `folkmoot`, each at a Go agent and at a Folkmoot agent: four times the same words. */
+/** Every subcommand prints the same, whether `serf` or `folkmoot` runs it against a Go agent or a Folkmoot agent. */
 // @module-tag long
 
 import { fileURLToPath } from 'node:url';

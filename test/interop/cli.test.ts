@@ -1,4 +1,4 @@
-/** What goes on until it is ended, `monitor` and `query`, as a process, at Go agents. */
+/** The long-running subcommands `monitor` and `query`, run as processes against Go agents. */
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,4 @@
-/** `folkmoot doctor` among hosts of their own, each with something wrong: it names that, and says what to do. */
+/** `folkmoot doctor` names each fault of the network between separate hosts, and says what to do. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** User events between Go agents and Folkmoot nodes: everywhere, once each. */
+/** Each user event reaches every Go agent and every Folkmoot node once. */
 
 import { expect, it } from 'vitest';
 import { at } from '../integration/node/embedded.ts';

@@ -1,4 +1,4 @@
-/** Crashes, restarts and pauses: who dies is seen as failed by all, and who only paused by nobody. */
+/** All members see a crashed member as failed, and none sees a briefly paused member as failed. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

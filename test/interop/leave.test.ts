@@ -1,4 +1,4 @@
-/** Leaving, being made to leave, and tags: the news of one side arrives on the other. */
+/** Leaves, forced leaves and tags spread from Go agents to Folkmoot nodes, and back. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What happens to the threads of one process stays there: nobody else in the cluster notices. */
+/** The cluster does not notice when a node's main thread is blocked, or its worker thread dies. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

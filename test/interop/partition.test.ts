@@ -1,4 +1,4 @@
-/** A network that breaks in two for so long that each half has forgotten the other, and mends. */
+/** A cluster becomes whole again after a partition so long that each half has forgotten the other. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

@@ -1,4 +1,6 @@
-/** Partitions beside 0.4.0: both releases share a service, and the property of the log finds what 0.4.0 loses. */
+/**
+ * This release shares partitions with 0.4.0, and the property test of the partitioned log finds the faults of 0.4.0.
+ */
 // @module-tag long
 
 import { createNode, formatAddress } from 'folkmoot';

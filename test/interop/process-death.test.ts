@@ -1,4 +1,4 @@
-/** A Folkmoot node that is killed: the Go agents hear of it at once too, and notice nothing of how. */
+/** Go agents also learn at once that a Folkmoot node was killed. */
 
 import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';

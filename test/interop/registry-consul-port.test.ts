@@ -1,4 +1,4 @@
-/** The Consul backend on Folkmoot's own port for Consul's clients: it keeps all that it keeps on Consul. */
+/** The Consul backend passes the same tests against Folkmoot's Consul-compatible port as against Consul. */
 // @module-tag long
 
 import { sharedConsulTests } from '../support/consul-contract.ts';

@@ -1,4 +1,4 @@
-/** The registry on a real Consul: what every registry keeps, and what others read and write there. */
+/** The registry on a real Consul: the contract of all backends, and the exchange of entries with other software. */
 
 import { randomUUID } from 'node:crypto';
 

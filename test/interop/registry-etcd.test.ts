@@ -1,4 +1,4 @@
-/** The registry on a real etcd: what every registry keeps, and what others read and write there. */
+/** The registry on a real etcd: the contract of all backends, and the exchange of entries with other software. */
 
 import { cp, rename, rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';

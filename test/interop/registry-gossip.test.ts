@@ -1,4 +1,4 @@
-/** The registry on gossip keeps what registries on servers keep. */
+/** The registry on gossip fulfils the same contract as the other backends. */
 
 import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';

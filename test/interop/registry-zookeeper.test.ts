@@ -1,4 +1,4 @@
-/** The registry on a real ZooKeeper: what every registry keeps, and what others read and write there. */
+/** The registry on a real ZooKeeper: the contract of all backends, and the exchange of entries with other software. */
 
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';

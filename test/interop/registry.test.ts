@@ -121,7 +121,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     }
   });
 
-  it('are members without a single update, if they are opened before they join', async () => {
+  it('cause no member-update if the registry is opened before the join', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
     const folkmoot = crew.add(
@@ -140,7 +140,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
     expect(updatesIn(lines)).toEqual([]);
   });
 
-  it('would be logged by the Go agents if they received any of its messages', async () => {
+  it('would reveal a stray catalogue message, because a Go agent logs it', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
     const message = { kind: 'catalogue-pull', isComplete: true, heads: [] } as const;

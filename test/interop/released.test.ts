@@ -1,4 +1,4 @@
-/** The released version and the present one, in one cluster and on one another's bytes. */
+/** Release 0.1.0 and the current version share a cluster, and read each other's data. */
 // @module-tag long
 
 import { createNode } from 'folkmoot';

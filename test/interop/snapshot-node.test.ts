@@ -1,4 +1,4 @@
-/** One snapshot file under running nodes, Folkmoot nodes and Go agents in turn: each takes the place of the other. */
+/** A Folkmoot node and a Go agent can each restart from the other's snapshot file. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** A registry behind a bad balancer, on each real store. */
+/** A registry recovers behind a proxy that stalls, closes or delays its connections to a real store. */
 // @module-tag long
 
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** The scenarios of `npm run stress` at small size: what they claim holds, and they still run. */
+/** Checks that the scenarios of `npm run stress` still run and pass, at a small size. */
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';

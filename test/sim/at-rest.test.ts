@@ -1,4 +1,4 @@
-/** Waking up is most of what an idle node costs. */
+/** An idle node wakes up rarely, because wake-ups are most of its cost. */
 
 import { expect, it } from 'vitest';
 

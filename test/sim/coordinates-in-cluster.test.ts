@@ -1,4 +1,4 @@
-/** Whole nodes on networks whose round trips are known: how well their coordinates find these out. */
+/** How well the coordinates of simulated nodes estimate known round-trip times. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

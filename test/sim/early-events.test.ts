@@ -1,4 +1,7 @@
-/** An event from the start of a node is not lost, is not doubled, has one time, and is not delayed: in that order. */
+/**
+ * An event that is emitted while a node starts must not be lost, duplicated, given two Lamport times or delayed, in
+ * that order of priority.
+ */
 
 import { getEventListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Pauses, cuts and wrong clocks: what must come of them, told as stories and run under a few seeds. */
+/** Scenarios with pauses, network cuts and wrong clocks, each run with a few seeds. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -6,7 +6,7 @@ import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
 it.each([1, 2, 3, 4, 5, 6])(
-  'two of six keep the instances of all four silent members (seed %d)',
+  'when four of six members fall silent, the other two keep all their instances (seed %d)',
   async (seed) => {
     const cluster = await startCluster(
       { nodes: 6, seed, node: { profile: 'local' } },

@@ -53,7 +53,7 @@ describe('the guide to the simulator', () => {
     await cluster.settle();
   });
 
-  it('shows a call that a cut reaches', async () => {
+  it('shows a call that times out during a network cut', async () => {
     const cluster = await startCluster({ nodes: 3 }, async (node) => {
       const registry = await createRegistry(node);
       const server = createServer((_request, response) => response.end(node.name));

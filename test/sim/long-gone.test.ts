@@ -1,4 +1,4 @@
-/** What readers of the registry make of the instances of a member that failed long ago. */
+/** How the registry lists the instances of a member that failed long ago. */
 
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Joins, crashes, leaves and names: what must come of them, told as stories and run under a few seeds. */
+/** Scenarios with joins, crashes, leaves and name conflicts, each run with a few seeds. */
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

@@ -1,4 +1,4 @@
-/** A name at a new address: the newest life of a process wins, and a member that lives is never displaced. */
+/** A restarted process can take its name to a new address, but a running member never loses its name. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

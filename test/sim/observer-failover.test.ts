@@ -1,4 +1,4 @@
-/** What an observer tells its subscribers when it turns to another member. */
+/** What an observer emits when it fails over to another member. */
 
 import { expect, it } from 'vitest';
 

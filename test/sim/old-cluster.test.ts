@@ -1,4 +1,4 @@
-/** Clusters whose counters have run for years, or are at their ends. */
+/** Clusters whose Lamport times and epochs are very high, or at their maximum. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -78,7 +78,7 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(await after('well', 'well', 'well')).toBe('a passing, b passing, c passing');
   });
 
-  it('takes no requests from an instance that has recovered, as in 0.5.0', async () => {
+  it('lists only the recovered instance as soon as one has recovered, as in 0.5.0', async () => {
     const { after } = await start();
     await after('late', 'late', 'late');
     expect(await after('well')).toBe('a passing');

@@ -1,4 +1,4 @@
-/** What tethers make of dead processes, and what they must not make of living ones. */
+/** Tethers reveal a dead process quickly, and never make a live one fail. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

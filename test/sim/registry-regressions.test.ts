@@ -1,7 +1,6 @@
 /**
- * What other registries are known to have got wrong, told as stories, each by the name under which it
- * was reported. At every step of each the simulator also checks that every replica is exactly a state
- * that its owner had, and never an earlier one than before.
+ * Bugs of other registries, replayed as scenarios and named after their reports. At every step, the simulator also
+ * checks that each replica equals a past state of its owner, and never goes back.
  */
 // @module-tag long
 
@@ -340,7 +339,7 @@ describe('a peer that lags behind', () => {
     ).toSurvive({ registry: { tombstonesMax: 1, tombstoneTimeoutMs: 1_000 } });
   });
 
-  it("does not take an owner's deletion of all for a loss of its own (akka.net #8484)", () => {
+  it('learns that an owner has deregistered all its services (akka.net #8484)', () => {
     expect(
       story('all gone', [
         ...boot(5),
@@ -358,8 +357,8 @@ describe('a peer that lags behind', () => {
   });
 });
 
-describe('the failure of half of all at once', () => {
-  it('loses nothing, and their return moves nothing (Eureka)', () => {
+describe('the simultaneous failure of half of the members', () => {
+  it('removes no service, and their return changes none (Eureka)', () => {
     const [left, right] = [nodes(1, 10), nodes(11, 20)];
     for (const seed of seeds) {
       const sim = createSimulation({ seed, nodes: 20, registry });
@@ -390,7 +389,7 @@ describe('the failure of half of all at once', () => {
     }
   });
 
-  it('that crash is undone by their return as new processes', () => {
+  it('by a crash ends with their new services listed, once they have restarted', () => {
     const half = nodes(7, 12);
     expect(
       story('half of all', [

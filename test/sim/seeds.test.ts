@@ -260,7 +260,7 @@ describe('a node is ready', () => {
     expect(cluster.node('n1').isReady).toBe(true);
   });
 
-  it('or else says that it was stopped before', async () => {
+  it('never if it is stopped first, and ready() then rejects with ERR_STATE', async () => {
     const cluster = await start({ nodes: 1, node: { minMembers: 2 } });
     const stopped = cluster.call('n1', (_, node) => Promise.all([node.ready(), node.stop()]));
     await expect(stopped).rejects.toMatchObject({ code: 'ERR_STATE' });
@@ -282,26 +282,29 @@ describe('a warning about strangers', () => {
 
 describe('a stranger at the address of a failed member', () => {
   // Within the first 30 s a failed member still gets gossip; later it is only dialled.
-  it.each([1_000, 40_000])('learns nothing and tells nothing, %i ms after the death', (afterMs) => {
-    const sim = createSimulation({ seed: 1, checks: 'none', trace: 'off' });
-    sim.start({ id: 'shop-1' });
-    for (const id of ['shop-2', 'shop-3']) sim.start({ id, via: ['shop-1'] });
-    sim.start({ id: 'mail-1' });
-    sim.run(10_000);
-    const { ip } = sim.node('shop-2').address;
-    sim.crash('shop-2');
-    sim.run(afterMs);
-    sim.restart('shop-2', { ip: '10.9.9.9', via: [] });
-    sim.crash('shop-2');
-    sim.start({ id: 'mail-2', ip, via: ['mail-1'] });
-    for (let round = 0; round < 120; round += 1) {
-      sim.setTags('shop-1', { round: String(round) });
-      sim.run(1_000);
-    }
-    const known = (id: string) => [...sim.node(id).members.keys()].toSorted();
-    expect(known('mail-2')).toEqual(['mail-1', 'mail-2']);
-    expect(known('shop-1')).toEqual(['shop-1', 'shop-2', 'shop-3']);
-  });
+  it.each([1_000, 40_000])(
+    'exchanges no members with the cluster, %i ms after the death',
+    (afterMs) => {
+      const sim = createSimulation({ seed: 1, checks: 'none', trace: 'off' });
+      sim.start({ id: 'shop-1' });
+      for (const id of ['shop-2', 'shop-3']) sim.start({ id, via: ['shop-1'] });
+      sim.start({ id: 'mail-1' });
+      sim.run(10_000);
+      const { ip } = sim.node('shop-2').address;
+      sim.crash('shop-2');
+      sim.run(afterMs);
+      sim.restart('shop-2', { ip: '10.9.9.9', via: [] });
+      sim.crash('shop-2');
+      sim.start({ id: 'mail-2', ip, via: ['mail-1'] });
+      for (let round = 0; round < 120; round += 1) {
+        sim.setTags('shop-1', { round: String(round) });
+        sim.run(1_000);
+      }
+      const known = (id: string) => [...sim.node(id).members.keys()].toSorted();
+      expect(known('mail-2')).toEqual(['mail-1', 'mail-2']);
+      expect(known('shop-1')).toEqual(['shop-1', 'shop-2', 'shop-3']);
+    },
+  );
 });
 
 describe('a stop', () => {

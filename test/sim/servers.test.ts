@@ -1,4 +1,4 @@
-/** User code on simulated nodes: by the interface of a real one, in virtual time, the same for a seed. */
+/** User code on simulated nodes has the API of a real node, runs in virtual time, and repeats exactly for a seed. */
 
 import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';

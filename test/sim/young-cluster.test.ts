@@ -1,4 +1,4 @@
-/** Clusters that are a few seconds old: deaths are known at once there too, and who comes back is back for all. */
+/** In a cluster that is only seconds old, all members quickly learn of a death, and of a return. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What a shell gives the command line, which need not be text. */
+/** Arguments on the command line may contain bytes that are not text. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';

@@ -62,7 +62,7 @@ describe.concurrent('the doctor', () => {
     }
   });
 
-  it('says in words what to do where nobody else is, which is no failure', async () => {
+  it('warns a node without peers to join one, and exits with 0', async () => {
     await using a = await startFolkmootAgent({ name: 'a' });
     const { exitCode, out } = await doctor(a);
     expect(exitCode).toBe(0);

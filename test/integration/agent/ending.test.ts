@@ -1,4 +1,4 @@
-/** How an agent ends when something is in its way: a slow leave, a lost worker, a name, a metrics server. */
+/** How an agent handles a slow leave, a crashing worker, a name conflict and a missing metrics server. */
 // @module-tag long
 
 import { writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** An agent whose output cannot be written any more: its log is lost, the agent is not. */
+/** An agent keeps running when its log can no longer be written. */
 // @module-tag long
 
 import { readFile, rm, writeFile } from 'node:fs/promises';

@@ -118,14 +118,17 @@ describe(
       await expectEnd(run('-drain=a big'), 1, 'Too few other servers of big');
     });
 
-    it.skipIf(chromium === undefined)('leaves gaps that the map shows', async () => {
-      const http = await serveConsulHttp(a.node, { listen: '127.0.0.1:0' });
-      const browser = await openBrowser();
-      crew.add({ [Symbol.asyncDispose]: () => browser.close() });
-      const page = await browser.newPage();
-      await page.goto(`http://${formatAddress(http.address)}/ui/#/services/big`);
-      await expectSeen(page, 'Missing', '4 without a holder');
-      expect(await page.$$('rect.no-holder')).toHaveLength(4);
-    });
+    it.skipIf(chromium === undefined)(
+      'leaves partitions without a holder, which the map shows',
+      async () => {
+        const http = await serveConsulHttp(a.node, { listen: '127.0.0.1:0' });
+        const browser = await openBrowser();
+        crew.add({ [Symbol.asyncDispose]: () => browser.close() });
+        const page = await browser.newPage();
+        await page.goto(`http://${formatAddress(http.address)}/ui/#/services/big`);
+        await expectSeen(page, 'Missing', '4 without a holder');
+        expect(await page.$$('rect.no-holder')).toHaveLength(4);
+      },
+    );
   },
 );

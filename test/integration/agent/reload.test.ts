@@ -1,4 +1,4 @@
-/** What SIGHUP changes in a running agent, beyond its tags: the log, services with checks, and nothing by mistake. */
+/** SIGHUP reloads an agent's log level, handlers and services. An invalid configuration changes nothing. */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Plants a marker in each secret that SECURITY.md lists, and looks for it in each way out of the process. */
+/** Plants a marker in each secret that SECURITY.md lists, and looks for it in every output of the process. */
 // @module-tag long
 
 import { createSocket } from 'node:dgram';

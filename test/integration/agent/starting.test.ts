@@ -1,4 +1,4 @@
-/** What reaches an agent while it starts is not lost, and what waits for the agent learns when it is ready. */
+/** An agent loses no signal while it starts, and tells systemd when it is ready. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

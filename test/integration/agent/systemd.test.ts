@@ -1,4 +1,4 @@
-/** What an agent tells systemd, here a script in the place of `systemd-notify`, and what it keeps from its scripts. */
+/** What an agent reports to systemd, and hides from its scripts. A script stands in for `systemd-notify`. */
 // @module-tag long
 
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** What the subcommands write on a terminal (one that `script` makes), and what of it goes to a pipe: results alone. */
+/** What the subcommands print on a terminal, which `script` provides. A pipe gets only the results. */
 // @module-tag long
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

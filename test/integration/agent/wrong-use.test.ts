@@ -1,4 +1,4 @@
-/** `folkmoot` in the hands of somebody new to it, as a process: what goes wrong is on standard error, with what to do. */
+/** A beginner's mistake on the command line gets a message on standard error that says what to do. */
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

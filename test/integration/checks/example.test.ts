@@ -1,4 +1,4 @@
-/** The example of a check of one's own compiles, and does what it says. */
+/** The example that runs the check machine compiles, and prints its verdicts. */
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** Consul's HTTP as its clients use it: npm's `consul`, and requests by hand. */
+/** An agent's Consul HTTP port, used through the npm package `consul` and through plain requests. */
 
 import Consul from 'consul';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

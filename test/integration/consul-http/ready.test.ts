@@ -1,4 +1,4 @@
-/** Answers that are kept as bytes: they are others as soon as anything in them is. */
+/** The cached answers of the Consul HTTP port change as soon as their data does. */
 // @module-tag long
 
 import { gunzipSync } from 'node:zlib';

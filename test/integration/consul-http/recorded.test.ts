@@ -1,6 +1,5 @@
 /**
- * What Consul 1.8.7 answered, asked of nodes in the same order. Where we differ on purpose, `differences` has what is
- * answered instead.
+ * Nodes must answer HTTP requests as Consul 1.8.7 did in a recording. `differences` lists the deliberate exceptions.
  */
 // @module-tag long
 

@@ -1,4 +1,4 @@
-/** Consul's HTTP as a program serves it: what is asked by hand, of a node and its neighbour. */
+/** Plain HTTP requests to the Consul port of an embedded node, in a cluster of two. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createNode, formatAddress } from 'folkmoot';

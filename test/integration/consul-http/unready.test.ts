@@ -1,4 +1,6 @@
-/** A node that does not know its cluster yet waits briefly, and then says so. It never says that there is nothing. */
+/**
+ * A node that does not know its cluster yet waits briefly, and then answers with an error, never with an empty list.
+ */
 // @module-tag long
 
 import { Resolver } from 'node:dns/promises';

@@ -1,4 +1,4 @@
-/** DNS as a program serves it for its node: for as long as that is there. */
+/** The DNS port of an embedded node follows its members and services, and closes with the node. */
 // @module-tag long
 
 import { Resolver } from 'node:dns/promises';

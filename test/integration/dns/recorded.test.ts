@@ -1,6 +1,6 @@
 /**
- * What Consul 1.8.7 answered to DNS queries, asked of a node with the same services. Where we differ on purpose,
- * `differences` says why, and what is answered instead.
+ * A node must answer DNS queries as Consul 1.8.7 did in a recording. `differences` lists the deliberate exceptions,
+ * with their reasons.
  */
 
 import { createSocket } from 'node:dgram';

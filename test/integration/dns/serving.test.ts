@@ -1,4 +1,4 @@
-/** The DNS server on real sockets: how much it says by UDP, and to whom it listens by TCP. */
+/** The DNS server on real sockets: truncation over UDP, and the limits on TCP connections. */
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-/** Prometheus's own tool accepts the metrics, the alert rules and what the dashboard asks. */
+/** `promtool` accepts the metrics, the alert rules and the queries of the dashboard. */
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';

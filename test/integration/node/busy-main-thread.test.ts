@@ -1,4 +1,4 @@
-/** What keeps a main thread from its work for seconds, and is no reason for anybody to doubt the node. */
+/** No member suspects a node whose main thread is busy for seconds. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

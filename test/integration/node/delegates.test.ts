@@ -1,4 +1,4 @@
-/** Decisions of the program: who may join, who may be a member, how long the gone are kept. */
+/** Delegates let a program decide who may join, who may be a member, and how long a departed member stays listed. */
 // @module-tag long
 
 import type { NameConflict } from 'folkmoot';

@@ -1,4 +1,4 @@
-/** A process that has hardly a free file descriptor, or none: strangers want them all, or the program has them. */
+/** A node stays a member when a flood of connections, or its own program, uses up the file descriptors. */
 // @module-tag long
 
 import { connect } from 'node:net';

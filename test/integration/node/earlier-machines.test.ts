@@ -1,4 +1,4 @@
-/** A program from before there was a lifecycle machine joins the two views of a member by hand, as it always did. */
+/** A program from before `lifecycleMachine`, which combines `nodeMachine` and `memberMachine` itself, still works. */
 // @module-tag long
 
 import { expect, expectTypeOf, it } from 'vitest';

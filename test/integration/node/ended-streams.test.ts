@@ -1,4 +1,4 @@
-/** What each stream gives a subscriber that comes after the end. */
+/** What each stream gives a subscriber that subscribes after the node has shut down. */
 // @module-tag long
 
 import { createRegistry } from 'folkmoot/registry';

@@ -1,4 +1,4 @@
-/** What goes wrong for an embedding program, and what it is told. */
+/** The errors that a program gets when its node cannot bind, join or take a command. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** User events over the death of the thread: none is told twice, and those of the gap come after all. */
+/** When the worker thread restarts, no user event is delivered twice, and those from the gap still arrive. */
 // @module-tag long
 
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';

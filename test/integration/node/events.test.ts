@@ -1,4 +1,4 @@
-/** User events between nodes: heard once each by everybody, in order, replayed to who joins late. */
+/** Every node gets each user event once and in order, also a node that joins later. */
 
 import type { FolkmootNode } from 'folkmoot';
 import { coalesceEvents, defineEvent } from 'folkmoot';

@@ -1,4 +1,4 @@
-/** A call as a JavaScript user guesses it does what was meant, or gets an answer that names the right form. */
+/** A plausible but undocumented form of a call either works, or gets an error that names the right form. */
 
 import { beforeAll, expect, it } from 'vitest';
 import { HostProject } from '../support/host-project.ts';

@@ -1,4 +1,4 @@
-/** A node that saw something happen can tell when, and why. */
+/** A node's history says when and why the status of a member changed. */
 // @module-tag long
 
 import { createNode, FolkmootError, formatAddress } from 'folkmoot';

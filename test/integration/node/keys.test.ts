@@ -1,4 +1,6 @@
-/** Keys of a whole Folkmoot cluster: rotated under traffic, listed, and honest about who did not do it. */
+/**
+ * Rotating and listing the keys of a cluster under traffic. The result names the members that refused or were silent.
+ */
 // @module-tag long
 
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A host ends as it does without Folkmoot, and the members see a leave. */
+/** With `leaveOnExit`, a program ends as it does without Folkmoot, and the other members see a leave. */
 // @module-tag long
 
 import { fork } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** Logging never harms the host. */
+/** A blocked, closed or throwing logger never harms the program that embeds the node. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

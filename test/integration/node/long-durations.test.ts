@@ -1,4 +1,4 @@
-/** Node.js turns a delay above 2³¹ − 1 ms into 1 ms, and warns of that. No option may lead there. */
+/** Node.js turns a delay above 2³¹ − 1 ms into 1 ms, with a warning. No option may cause such a delay. */
 // @module-tag long
 
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** Pings between nodes, of the sizes that they say. */
+/** Pings of various sizes between real nodes, over UDP and TCP. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The death of a process, as the others see it who held a tether with it; and what is none. */
+/** Tethers reveal the death of a process at once. A crashed thread or a leave is not mistaken for one. */
 // @module-tag long
 
 import { profiles } from 'folkmoot';

@@ -1,4 +1,4 @@
-/** When the process of an embedding program may end, and when it does. */
+/** When a node keeps its process alive, and when the process may exit. */
 // @module-tag long
 
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Disks that do not take a snapshot file: at the start that is an error, later a note and a counter. */
+/** A snapshot file that cannot be written is an error at the start. Later, it is only logged and counted. */
 
 import { chmod, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** packaging/config: an agent that is started with it offers what it says. */
+/** An agent that starts with the files in packaging/config registers the services that they declare. */
 // @module-tag long
 
 import { readFileSync } from 'node:fs';

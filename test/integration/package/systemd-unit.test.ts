@@ -1,4 +1,4 @@
-/** packaging/folkmoot.service: what systemd makes of it, and what it starts. */
+/** systemd accepts packaging/folkmoot.service, and its command starts a working agent. */
 // @module-tag long
 
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** What processes hold on to when many others die at once, or when they did not run themselves. */
+/** Which services a process keeps when many members fail at once, or after it was paused itself. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** The log example without its registry: servers that are told of each other by hand. */
+/** Replication in the log example, without a registry: the test tells each server its peers. */
 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,4 @@
-/** A crowd at the RPC port, most of it up to no good: memory stays bounded, and gossip goes on. */
+/** Under many RPC clients, most of which misbehave, memory stays bounded and gossip goes on. */
 // @module-tag long
 
 import { rpcLimits, serveRpc } from 'folkmoot/rpc';

@@ -64,24 +64,29 @@ describe.concurrent('a mirror to an agent', () => {
   it.each([
     { room: 52, least: 50 },
     { room: 51, least: 49 },
-  ])('replaces 50 copies of a dead mirror in $room places', async ({ room, least }) => {
-    await using from = await agent('from');
-    await using to = await agent('to', { limits: { servicesPerNodeMax: room } });
-    for (let port = 1; port <= 50; port += 1) {
-      await from.registry.register('web', { id: `w${port}`, port });
-      const meta = { 'mirrored-from': 'from' };
-      await to.registry.register('web', { id: `mirror-dead/from/w${port}`, port, meta });
-    }
-    const counts: number[] = [];
-    to.registry.watch('web').subscribe(({ instances }) => {
-      counts.push(new Set(instances.map(({ port }) => port)).size);
-    });
-    await using next = await mirror(await from.serve(), await to.serve());
-    const ids = () => to.registry.resolve('web').map(({ id }) => id);
-    await waitFor(() => ids().length === 50 && ids().every((id) => id.startsWith('mirror-next/')));
-    expect(Math.min(...counts)).toBeGreaterThanOrEqual(least);
-    expect(next.warnings).toEqual([]);
-  });
+  ])(
+    'replaces 50 copies of a dead mirror at an agent with room for $room services',
+    async ({ room, least }) => {
+      await using from = await agent('from');
+      await using to = await agent('to', { limits: { servicesPerNodeMax: room } });
+      for (let port = 1; port <= 50; port += 1) {
+        await from.registry.register('web', { id: `w${port}`, port });
+        const meta = { 'mirrored-from': 'from' };
+        await to.registry.register('web', { id: `mirror-dead/from/w${port}`, port, meta });
+      }
+      const counts: number[] = [];
+      to.registry.watch('web').subscribe(({ instances }) => {
+        counts.push(new Set(instances.map(({ port }) => port)).size);
+      });
+      await using next = await mirror(await from.serve(), await to.serve());
+      const ids = () => to.registry.resolve('web').map(({ id }) => id);
+      await waitFor(
+        () => ids().length === 50 && ids().every((id) => id.startsWith('mirror-next/')),
+      );
+      expect(Math.min(...counts)).toBeGreaterThanOrEqual(least);
+      expect(next.warnings).toEqual([]);
+    },
+  );
 
   it('does not bring back a copy that the next mirror removes during the hand-over', async () => {
     await using from = await agent('from');

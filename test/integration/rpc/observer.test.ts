@@ -1,4 +1,4 @@
-/** An observer sees what a member sees, and is none. */
+/** An observer sees what a member sees, without being a member. */
 
 import type { NodeOptions } from 'folkmoot';
 import { createObserver } from 'folkmoot/observer';

@@ -1,4 +1,4 @@
-/** The page for people, as they see it in a browser. */
+/** The web page, in a real browser. */
 // @module-tag long
 
 import { createServer } from 'node:http';

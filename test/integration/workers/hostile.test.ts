@@ -1,6 +1,6 @@
 /**
- * Strangers at small size, in a network namespace that nothing leaves: each attack of `stress/hostile.mjs`
- * raises its counter, and the members are there after it.
+ * Each attack of `stress/hostile.mjs`, at a small size and in an isolated network namespace, is counted and removes no
+ * member.
  */
 // @module-tag long
 

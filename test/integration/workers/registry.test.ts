@@ -1,4 +1,4 @@
-/** The registrar in a real worker thread, which sees the main thread from outside. */
+/** The registrar in a real worker thread, where it can detect a blocked main thread. */
 
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** A thread that waits for a disk: it cannot be ended, and nobody waits for it without end. */
+/** A thread that is stuck on a disk cannot be ended, but its runtime still closes. */
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,6 @@
 /**
- * Replicas of one owner, brought up to date by whatever deltas others make for them, in any order, late,
- * doubled or not at all: each is at every moment exactly what the owner was once, never goes back, and is
- * the owner in the end. Each forgets deletions when it likes.
+ * Deltas reach an owner's replicas in any order, late, twice or never, and each replica may forget deletions at any
+ * time. A replica always equals a past state of the owner, never goes back, and ends at the current state.
  */
 
 import assert from 'node:assert/strict';

@@ -1,7 +1,6 @@
 /**
- * Whatever happens to a cluster, once it is over every live node knows exactly what every other offers;
- * and at each step before, what it knows of a node is what that node once offered, and never older than
- * what it knew already.
+ * After any faults, every live node knows exactly the services of all others. Until then, each replica equals a past
+ * state of its owner, and never goes back.
  */
 // @module-tag long
 

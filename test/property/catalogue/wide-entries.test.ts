@@ -1,6 +1,6 @@
 /**
- * Whatever an owner changes, a reader of this version has all of it, and a reader before 0.3.0 has a true
- * part within its limits. What that reader passes on is never taken for all.
+ * After any changes, a current reader has all of an owner's services, and a reader before 0.3.0 has a correct subset.
+ * No node mistakes that subset for the whole.
  */
 
 import fc from 'fast-check';

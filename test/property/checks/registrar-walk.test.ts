@@ -1,4 +1,7 @@
-/** The registrar under any sequence of requests, results and refusals, answered late and by an engine that keeps what it took. */
+/**
+ * The registrar publishes the current services after any sequence of requests, check results, refusals and late
+ * answers.
+ */
 // @module-tag long
 
 import fc from 'fast-check';

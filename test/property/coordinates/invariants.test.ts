@@ -1,4 +1,4 @@
-/** What holds of coordinates whatever peers claim and clocks measure. */
+/** Coordinates stay valid, whatever coordinates peers send and whatever round-trip times are measured. */
 
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';

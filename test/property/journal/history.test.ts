@@ -1,4 +1,4 @@
-/** Looking back in time shows what was folded then, and what is asked for and nothing else. */
+/** The journal returns the members as they were at a given time, and exactly the facts that match a query. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** The check machine against two small references that share nothing with it. */
+/** The check machine agrees with two small, independent reference models. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** User events are told once each, in time, and to everybody, whatever the network does meanwhile. */
+/** Each user event reaches every member once and in time, whatever faults the network has meanwhile. */
 // @module-tag long
 
 import fc from 'fast-check';

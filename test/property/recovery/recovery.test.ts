@@ -1,4 +1,4 @@
-/** When the cause ends, the harm ends: after any drawn faults, the servers that can find each other are one cluster. */
+/** After any drawn faults have ended, the servers that can find each other become one cluster. */
 // @module-tag long
 
 import fc from 'fast-check';

@@ -1,4 +1,7 @@
-/** No `release` takes a needed copy, servers that may stop are never the only ones with a record, and all ends in place. */
+/**
+ * No `release` removes a needed copy, a server that may stop never has the only copy, and all partitions reach their
+ * owners.
+ */
 
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';

@@ -1,7 +1,6 @@
 /**
- * A process that keeps a snapshot is killed between any two bytes and any two operations of its disk, or its
- * disk fails for a while: what is on the disk is always a moment of the history, no older than the
- * flush interval, and the next process goes on from it.
+ * A process is killed at any point of a write, or its disk fails for a while. Its snapshot always holds a state that it
+ * really had, no older than the flush interval, and the next process continues from it.
  */
 // @module-tag long
 

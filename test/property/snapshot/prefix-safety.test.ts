@@ -1,6 +1,6 @@
 /**
- * A snapshot file that ends anywhere: it is never a crash, never a member that was not there, at worst
- * less history; and it goes on from there.
+ * A snapshot file that is cut off at any byte only loses history. It causes no crash, invents no member, and can be
+ * continued.
  */
 
 import fc from 'fast-check';

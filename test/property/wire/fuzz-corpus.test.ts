@@ -1,6 +1,6 @@
 /**
- * The fuzzer's corpus: every input that it kept, all that it ever found, and some thousands of mutations
- * of them under a fixed seed. `npm run fuzz` goes on from there, guided by coverage.
+ * The decoders survive the fuzzer's saved inputs, its past findings, and seeded mutations of them. `npm run fuzz`
+ * searches further, guided by coverage.
  */
 // @module-tag long
 

@@ -1,4 +1,4 @@
-/** Bytes of strangers: random, and recorded ones damaged. Nothing is thrown, nothing takes long. */
+/** No decoder throws or takes long on random bytes, or on damaged copies of recorded messages. */
 // @module-tag long
 
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The search for a server that answers. */
+/** A backend with several servers uses the first one that answers. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 

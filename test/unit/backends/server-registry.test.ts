@@ -1,4 +1,4 @@
-/** What a registry on any server does about lost connections, lost entries and its own past. */
+/** How a registry on any store handles lost connections, lost entries and its own outdated entries. */
 // @module-tag io
 
 import { firstValueFrom } from 'rxjs';

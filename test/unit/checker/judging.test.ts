@@ -1,4 +1,4 @@
-/** The checker's own judgement: it has to tell a violation from what the manual allows. */
+/** The fault-injection checker must tell a violation from a loss that the manual allows. */
 
 import { describe, expect, it } from 'vitest';
 
@@ -27,8 +27,8 @@ function begin({ isStarved = false } = {}) {
   return { history, call, show };
 }
 
-describe('a reader that loses an instance', () => {
-  it('is at fault while the owner offers it', () => {
+describe('the checker, when a reader loses an instance,', () => {
+  it('reports a violation if the owner still offers the instance', () => {
     const { history, call, show } = begin();
     call('serving');
     show(1);
@@ -36,7 +36,7 @@ describe('a reader that loses an instance', () => {
   });
 
   it.each(['gone', 'maintenance'] as const)(
-    'may hear late that it was %s, but only once',
+    'allows one late loss after the instance was %s, but no second one',
     (state) => {
       const { history, call, show } = begin();
       call(state);
@@ -49,7 +49,7 @@ describe('a reader that loses an instance', () => {
     },
   );
 
-  it('is right when the registration is refused after all', () => {
+  it('allows the loss if the registration is refused in the end', () => {
     const { history, show } = begin();
     const call = history.call(2, 'serving');
     show(1, {}, { port: 2, revision: 2 });
@@ -58,14 +58,14 @@ describe('a reader that loses an instance', () => {
     expect([history.violations, history.differences()]).toEqual([[], []]);
   });
 
-  it('is right when the owner has died', () => {
+  it('allows the loss if the owner has died', () => {
     const { history, show } = begin();
     history.died([1]);
     show(1);
     expect([history.violations, history.differences()]).toEqual([[], []]);
   });
 
-  it('has to keep it as stale for a TTL first', () => {
+  it('demands that the instance was stale for a TTL first', () => {
     const { history, show } = begin();
     show(100, { isStale: true });
     show(1_100);
@@ -75,7 +75,7 @@ describe('a reader that loses an instance', () => {
     expect(history.violations).toEqual(['r lost a1 after a hold of only 500 ms; its owner lives']);
   });
 
-  it('has to keep it for a TTL after the repair of an outage, however long that was', () => {
+  it('demands that it was kept for a TTL after the repair of an outage, however long that was', () => {
     const { history, show } = begin();
     history.shown(
       'r',
@@ -87,7 +87,7 @@ describe('a reader that loses an instance', () => {
     expect(history.violations).toEqual(['r lost a1 after a hold of only 200 ms; its owner lives']);
   });
 
-  it('may keep it for less if it vanishes late in the TTL after a repair, but not after that TTL', () => {
+  it('allows a shorter stale time at the end of the first TTL after a repair, but not later', () => {
     const { history, show } = begin();
     history.repairing(5_000);
     show(5_800, { isStale: true });
@@ -98,7 +98,7 @@ describe('a reader that loses an instance', () => {
     expect(history.violations).toEqual(['r lost a1 after a hold of only 100 ms; its owner lives']);
   });
 
-  it('has to keep it for a TTL after it has reconnected, however long that took', () => {
+  it('demands that it was kept for a TTL after the reader has reconnected, however long that took', () => {
     const { history, show } = begin();
     history.shown(
       'r',
@@ -111,7 +111,7 @@ describe('a reader that loses an instance', () => {
     expect(history.violations).toEqual(['r lost a1 after a hold of only 200 ms; its owner lives']);
   });
 
-  it('is excused by a named case until the round ends', () => {
+  it('only counts a loss that the manual allows, but reports the same loss after the round has ended', () => {
     const { history, show } = begin();
     history.excuse([1], 'named');
     show(1);
@@ -121,7 +121,7 @@ describe('a reader that loses an instance', () => {
     expect([[...history.allowed], history.violations.length]).toEqual([[['named', 1]], 1]);
   });
 
-  it('is excused on a starved machine, but still has to get it back', () => {
+  it('allows the loss on a machine that lacks CPU time, but demands that the instance returns', () => {
     const { history, show } = begin({ isStarved: true });
     show(1);
     expect([history.violations, history.differences()]).toEqual([[], ['r lacks a1']]);

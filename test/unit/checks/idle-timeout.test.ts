@@ -11,6 +11,6 @@ it.each([
   ['https://127.0.0.1/health', 443, true],
   ['http://127.0.0.1/health', 443, false],
   ['http://127.0.0.1:9090/health', 8080, false],
-])('a check of %s asks an instance at port %i: %s', (url, port, isOwn) => {
+])('a check of %s needs the main thread of an instance at port %i: %s', (url, port, isOwn) => {
   expect(needsMainThread({ kind: 'http', url, headers: {} } as CheckProbe, port)).toBe(isOwn);
 });

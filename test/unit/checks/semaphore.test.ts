@@ -1,4 +1,4 @@
-/** Places for checks that run: who gets the next one. */
+/** The semaphore that limits how many checks run at once. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What clients are told wrongly is said when they are made, and not by the first request that fails. */
+/** A client refuses invalid options when it is created, and not at its first request. */
 
 import Fastify from 'fastify';
 import { describe, expect, it } from 'vitest';

@@ -95,7 +95,7 @@ it('a redirect keeps the deadline of its request, not that of the first request 
   expect(answers).toEqual(['1', '3', 'Infinity']);
 });
 
-it('the earlier of two deadlines holds, until work leaves them', () => {
+it('the earlier of two nested deadlines applies, and withoutDeadline removes it', () => {
   expect(withDeadline(minute, () => withDeadline(2 * minute, minutesLeft))).toBe('1');
   expect(withDeadline(2 * minute, () => withDeadline(minute, minutesLeft))).toBe('1');
   expect(withDeadline(minute, () => withoutDeadline(minutesLeft))).toBe('Infinity');

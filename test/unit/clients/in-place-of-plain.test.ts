@@ -1,4 +1,4 @@
-/** Agents and dispatchers stand where the plain ones can: as the global one, subclassed, made for one request, dropped. */
+/** Folkmoot's agents and dispatchers can replace the plain ones: globally, as a base class, or for a single request. */
 // @module-tag io
 
 import { once } from 'node:events';

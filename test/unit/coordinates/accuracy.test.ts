@@ -1,7 +1,7 @@
 /**
- * How well clients find out networks that are known. Go's bounds are what one run of its generator
- * reached, rounded up, and so is the seed here one whose run reaches them all; more than half of all
- * seeds do in each case but the circle's, a fifth there. What every seed reaches is stated beside.
+ * How well coordinates estimate the distances in known networks. Go's error bounds come from one run, rounded up, so
+ * these tests use a seed that meets them all. More than half of all seeds meet each bound, and a fifth meet that of the
+ * circle. The bounds that every seed meets are tested separately.
  */
 // @module-tag long
 

@@ -1,4 +1,4 @@
-/** Go's tests of Serf and memberlist with several nodes, each told again in a simulated cluster. */
+/** Go's tests of Serf and memberlist with several nodes, ported to a simulated cluster. */
 
 import { describe, expect, it } from 'vitest';
 import type { CommandValue } from '../../../src/core/output.ts';

@@ -1,4 +1,4 @@
-/** What strangers tell a node: none of it is kept without bounds, or said in the log at their rate. */
+/** Hostile messages can neither fill a node's memory nor flood its log. */
 
 import { describe, expect, it } from 'vitest';
 

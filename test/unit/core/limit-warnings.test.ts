@@ -1,4 +1,4 @@
-/** A limit that refuses no call warns when it is crossed. */
+/** A limit that causes no error for a caller logs a warning when it is exceeded. */
 
 import { expect, it } from 'vitest';
 

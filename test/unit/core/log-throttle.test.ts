@@ -1,4 +1,4 @@
-/** What comes again and again is said once, with how often it came. */
+/** A repeated log message is written once, with the number of its repeats. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** A node that was here before: its clocks go on, and what was heard of then is no news. */
+/** A restarted node continues its Lamport clocks, and does not deliver old events again. */
 
 import { describe, expect, it } from 'vitest';
 import type { EngineOptions } from '../../../src/core/options.ts';

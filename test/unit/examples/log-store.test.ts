@@ -1,4 +1,4 @@
-/** The store of the log example: what is written comes back, of each origin a prefix, and nothing twice. */
+/** The store of the log example returns what was written: a prefix of each origin's records, without duplicates. */
 // @module-tag io
 
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';

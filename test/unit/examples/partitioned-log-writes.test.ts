@@ -1,4 +1,4 @@
-/** What the writes and reads of examples/partitioned-log ask of the holders, and when they are content. */
+/** Which requests the writes and reads of examples/partitioned-log send to the holders, and when they succeed. */
 
 import { Readable } from 'node:stream';
 
@@ -89,7 +89,7 @@ describe('a write to the partitioned log', () => {
     ['stores only one', () => ['[true,false]'], 1],
     ['runs 0.5.0', () => Promise.reject(Object.assign(new Error('404'), { isRefusal: true })), 2],
   ])(
-    'shares a batch with the next, and goes alone unless that is stored: a holder %s',
+    'is batched with the next write, and is sent again alone unless the batch is stored: a holder %s',
     async (_, answer, alone) => {
       const b = vi.fn<() => unknown>().mockImplementationOnce(answer);
       const { log, calls } = logWith({ a: () => ['[true,true]'], b });

@@ -1,4 +1,4 @@
-/** The facts of real engines, in simulated clusters, make the explanations that users are to read. */
+/** The explanations of members' statuses, from the facts of real engines in simulated clusters. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The example of docs/operations/OBSERVING.md is what a node says. */
+/** The example in docs/operations/OBSERVING.md equals the explanation that a node prints. */
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -80,7 +80,7 @@ describe('a member that is followed', () => {
     expect(db?.start().getSnapshot().value).toBe('alive');
   });
 
-  it('runs the effects that are provided, for the state it begins in too', () => {
+  it('runs the provided actions, also for its first state', () => {
     const view = newView();
     const ran: string[] = [];
     const followed = followMember(view, 'web').provide({

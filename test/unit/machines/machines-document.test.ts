@@ -1,4 +1,7 @@
-/** The program of docs/reference/MACHINES.md says what the machine does, and each drawing has its words. */
+/**
+ * The example in docs/reference/MACHINES.md prints what its comments say, and each state and transition has a
+ * description.
+ */
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

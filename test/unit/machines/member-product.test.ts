@@ -1,4 +1,4 @@
-/** Which pairs of the two machines' states can come about, found by trying everything. */
+/** An exhaustive search finds which pairs of states the node machine and the member machine can reach. */
 
 import { expect, it } from 'vitest';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';

@@ -1,4 +1,4 @@
-/** What people's checks say, and how it is understood. */
+/** How the value or error of a user's check function becomes a status and an output. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What was measured: kept within a bound, and read by how much is new. */
+/** A sampler keeps a limited number of measurements, and a reader gets those since its last read. */
 
 import { describe, expect, it } from 'vitest';
 

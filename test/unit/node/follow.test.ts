@@ -1,4 +1,4 @@
-/** `registry.follow`, on a registry whose cluster is what the test says. */
+/** `registry.follow`, on a registry whose members and services the test controls. */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 

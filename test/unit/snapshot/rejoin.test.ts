@@ -1,4 +1,4 @@
-/** Whom a node that comes back tries, and in which order. */
+/** Which members of its snapshot a restarted node tries to join, and in which order. */
 
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../src/model/random.ts';

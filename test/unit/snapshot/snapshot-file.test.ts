@@ -1,4 +1,4 @@
-/** When the snapshot file is written, and what it costs when the disk does not play along. */
+/** When the snapshot file is written and compacted, and how it recovers from a failing disk. */
 
 import { describe, expect, it } from 'vitest';
 import { FolkmootError } from '../../../src/model/error.ts';

@@ -1,4 +1,4 @@
-/** The lines of a snapshot file mean to us what they mean to Serf. */
+/** Folkmoot reads and writes the lines of a snapshot file as Serf does. */
 
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,4 +1,4 @@
-/** What files say, those of real Go agents first. */
+/** Reading the members and clocks from snapshot files, including those of real Go agents. */
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What goes into a snapshot file, and that it reads back as what is known. */
+/** Which lines are written to a snapshot file, and that they restore the node's state. */
 
 import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/fact.ts';

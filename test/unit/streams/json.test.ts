@@ -1,4 +1,4 @@
-/** What users write into a log, or compare: records with maps, bytes and large numbers in them. */
+/** Members and events are readable in JSON and can be compared, although they contain maps, bytes and large numbers. */
 
 import assert from 'node:assert/strict';
 

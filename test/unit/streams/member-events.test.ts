@@ -57,7 +57,7 @@ describe('a fact', () => {
     expect(eventOf(facts[kind], member, member)).toBeUndefined();
   });
 
-  it('of a change of tags brings the tags before', () => {
+  it('of a change of tags gives an event with the previous tags', () => {
     expect(eventOf(facts['member-updated'], member, member)).toMatchObject({
       previous: [new Map([['role', 'old']])],
     });

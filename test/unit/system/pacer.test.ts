@@ -1,4 +1,4 @@
-/** The limit on passes over a whole list, in virtual time. */
+/** The pacer limits how often work on a whole list may run. Time is virtual. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 

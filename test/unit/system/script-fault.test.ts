@@ -1,4 +1,4 @@
-/** Scripts as Windows saves them, and such as name an interpreter that is not there. */
+/** The hints for a script that has Windows line endings, or names a missing interpreter. */
 // @module-tag io
 
 import { writeFileSync } from 'node:fs';

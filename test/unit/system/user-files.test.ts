@@ -1,4 +1,4 @@
-/** Files as people and their editors save them: the same value as a clean one, or a word on what is the matter. */
+/** However an editor has saved a file, it is either read like a clean one, or refused with the reason. */
 // @module-tag long
 // @module-tag io
 

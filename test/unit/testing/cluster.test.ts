@@ -300,7 +300,7 @@ describe('virtual time', () => {
     );
   });
 
-  it('runs plans at their time, in order', () => {
+  it('runs scheduled callbacks at their times, in order', () => {
     const { sim } = quiet(0);
     const seen: number[] = [];
     sim.at(20, () => seen.push(sim.now));

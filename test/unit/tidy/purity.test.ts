@@ -1,4 +1,4 @@
-/** The core runs where there is no host at all: no timers, no console, no clock, no chance. */
+/** The core runs without a host's timers, console, clock or random numbers. */
 
 import { join } from 'node:path';
 import { createContext, runInContext } from 'node:vm';

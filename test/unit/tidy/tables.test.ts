@@ -1,4 +1,4 @@
-/** The tables of the manual and the API reference are what the code makes of them. */
+/** The generated tables of the manual and the API reference are up to date. */
 
 import { expect, it } from 'vitest';
 import { apiPages } from '../../../scripts/api/api-pages.ts';

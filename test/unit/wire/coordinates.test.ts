@@ -1,4 +1,4 @@
-/** The payload of acks as strangers may write it. */
+/** Decoding the coordinate in an ack, also from unusual or malformed payloads. */
 
 import { describe, expect, it } from 'vitest';
 import { defaultCoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';

@@ -1,4 +1,4 @@
-/** Whom the filters of queries mean, and what is kept of them for the next query. */
+/** The filters of queries match the right nodes, also when their cache is full. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The inputs that end a Go process: survived when read, refused when written. */
+/** Folkmoot survives the inputs that crash a Go process, and never sends them. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** The suspect message that follows a probe on demand. */
+/** The encoding of the suspect message that follows a probe on demand. */
 
 import { expect, it } from 'vitest';
 

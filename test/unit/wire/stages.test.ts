@@ -1,4 +1,4 @@
-/** Which stages of a key and a label understand each other. */
+/** While a key or a label is rolled out in stages, which stages can talk to each other. */
 
 import { describe, expect, it } from 'vitest';
 
@@ -64,7 +64,7 @@ describe.each(all)('a node with its key in stage %i and its label in stage %i', 
     }
   });
 
-  it('has exchanges with its neighbours in the order of stages', () => {
+  it('can exchange state with nodes that are at most one stage away', () => {
     const near = all.filter(([k, l]) => Math.abs(k - key) <= 1 && Math.abs(l - label) <= 1);
     for (const [k, l] of near)
       expect(exchangeWorks(at(k, l), at(key, label)), `${k} ${l}`).toBe(true);

@@ -1,4 +1,4 @@
-/** What Folkmoot nodes say to each other about tethers, and what is left of it for a Go agent. */
+/** The encoding of the messages about tethers, and how a Go agent reads them. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,6 @@
-/** When deadlines are judged, if this process stands still at whatever point. */
+/**
+ * Wherever this process is paused, the alarm notices the pause, and reads waiting input before it acts on a deadline.
+ */
 // @module-tag io
 
 import { expect, it, vi } from 'vitest';
@@ -55,7 +57,7 @@ it.each([
   { timeoutAt: Infinity, lateMs: pauseMs, drains: true },
   { timeoutAt: 1_000, lateMs: 0, drains: false },
 ])(
-  'with a timeout at $timeoutAt ms and a timer that is $lateMs ms late, draining is $drains',
+  'with a timeout at $timeoutAt ms and a timer that is $lateMs ms late, the sockets are read first: $drains',
   async ({ timeoutAt, lateMs, drains }) => {
     let now = 0;
     const reads = vi.fn<() => number>(() => 0);

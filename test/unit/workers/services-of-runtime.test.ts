@@ -226,7 +226,7 @@ describe('the services of a runtime', () => {
     await expect(request).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
 
-  it('are registered at the registrar beside the engine, and seen before its reply', async () => {
+  it('are delivered before the registrar’s reply to their registration', async () => {
     const { runtime, recorder } = await started();
     await runtime.openCatalogue(start);
     await runtime.registrar({ kind: 'outputs', id: 'api' });

@@ -1,4 +1,4 @@
-/** Events as `monitor` shows them: to programs as Serf 0.10 printed the same ones, to people so that they can be read. */
+/** `monitor` prints events into a pipe as Serf 0.10 does, and on a terminal as readable text. */
 
 import { describe, expect, it } from 'vitest';
 

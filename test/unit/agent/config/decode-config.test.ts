@@ -1,4 +1,4 @@
-/** One file of configuration: every key, and what is said of those that are not valid. */
+/** Decoding one configuration file: every key, and the errors for invalid ones. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Several configurations made one: which wins, what adds up, and who said it. */
+/** Merging configurations: which value wins, which values add up, and which source is named for each. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** A merged configuration judged: Serf's rules, and what is said of what breaks them. */
+/** A merged configuration gets Serf's defaults, and an error or a warning where it breaks Serf's rules. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Where and under which names an agent answers DNS, by what its configuration says and leaves out. */
+/** The addresses and names of an agent's DNS port, from its configuration and the defaults. */
 
 import { expect, it } from 'vitest';
 

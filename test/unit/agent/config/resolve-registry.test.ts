@@ -1,4 +1,4 @@
-/** The part that an agent takes in the registry. */
+/** The configuration keys that open an agent's registry. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What was opened is closed again, whatever happens. */
+/** An agent closes its resources in reverse order, even if one of them fails to close. */
 
 import { describe, expect, it } from 'vitest';
 

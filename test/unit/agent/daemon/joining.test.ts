@@ -1,4 +1,4 @@
-/** What an agent says and decides while its seeds are searched. */
+/** What an agent logs while it retries a join, and when it gives up. */
 
 import { describe, expect, it } from 'vitest';
 

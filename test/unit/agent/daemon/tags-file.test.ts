@@ -1,4 +1,4 @@
-/** The tags file on the disk: what a Go agent wrote, and what it is left. */
+/** The tags file has the same format as that of a Go agent. */
 // @module-tag io
 
 import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** What scripts are told of an event. */
+/** The environment and the standard input that an event handler gets. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The log of an agent: what the console shows, and what whoever monitors gets. */
+/** The log of an agent, on the console and for clients of `monitor`. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The lines by which people know Serf's log. */
+/** An agent logs member events in the same words as Serf. */
 
 import { Subject } from 'rxjs';
 import { expect, it } from 'vitest';

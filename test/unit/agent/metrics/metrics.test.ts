@@ -1,4 +1,4 @@
-/** Metrics: their lines, what a dump shows, and what a node feeds them with. */
+/** An agent's metrics: the statsd format, the dump, and the values that a node reports. */
 
 import { Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

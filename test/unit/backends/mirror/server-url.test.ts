@@ -1,4 +1,4 @@
-/** What the commands make of a server's URL, and of the variables of its own tool. */
+/** How the commands read a server's URL, and the environment variables of that server's own command line tool. */
 // @module-tag io
 
 import { writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** The choice of an instance, step by step, by counts. */
+/** Which instance the balancer chooses, checked by counting the calls that each one gets. */
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -87,7 +87,7 @@ it('a burst that is chosen before any of it is sent does not all go to the idle 
   expect(burst.filter((one) => one === at(0))).toHaveLength(26);
 });
 
-it('an instance that rejects requests at once takes over no turns', async () => {
+it('an instance that rejects requests at once gets no more than its share', async () => {
   const { send } = await clientOf();
   send(40, (index) => (index === 0 ? 'rejected' : 'success'));
   expect(send(40, (index) => (index === 0 ? 'rejected' : undefined))[0]).toBe(10);
@@ -174,7 +174,7 @@ it('an instance is not flooded with the turns that it has missed while it hung',
   expect(send(100)).toEqual([25, 25, 25, 25]);
 });
 
-it('zone-first moves no key into the zone', async () => {
+it('zone-first sends a key to its owner, even if that is in another zone', async () => {
   const { registry, upstream } = await clientOf({ strategy: 'zone-first' }, ['', 'b', 'b']);
   for (const key of 'abcdefgh') expect(upstream.first(key)).toBe(registry.pick('web', { key }));
 });

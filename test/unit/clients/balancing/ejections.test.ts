@@ -1,4 +1,4 @@
-/** Addresses that could not be reached of late, and for how long that counts. */
+/** When a client avoids an address that it could not reach, and for how long. */
 
 import { describe, expect, it } from 'vitest';
 

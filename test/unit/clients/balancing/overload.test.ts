@@ -1,4 +1,7 @@
-/** The scene of `stress/timed/overload.test.ts`, in virtual time. */
+/**
+ * The default strategy serves as many requests as round robin under overload: `stress/timed/overload.test.ts` in
+ * virtual time.
+ */
 
 import { expect, it } from 'vitest';
 

@@ -41,6 +41,6 @@ it('a zone keeps as many requests as its healthy instances can carry with a rese
   expect(Math.abs(inZoneA(8, noReserve) - 80)).toBeLessThan(3);
 });
 
-it('a zone without instances has no requests to keep', () => {
+it('a zone without instances gets no requests', () => {
   expect(inZoneA(10, 'c')).toBeGreaterThan(50);
 });

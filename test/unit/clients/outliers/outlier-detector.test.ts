@@ -1,4 +1,4 @@
-/** One instance of ten is not well: what its clients see, with outlier detection and without. */
+/** What clients see when one of ten instances is faulty, with and without outlier detection. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Requests to services through what people compose with undici's dispatchers. */
+/** The dispatcher works with undici's retries, redirects and upgrades. */
 // @module-tag io
 
 import type { IncomingMessage } from 'node:http';

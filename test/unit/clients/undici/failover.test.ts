@@ -165,7 +165,7 @@ describe('when a connection breaks before the answer', () => {
   });
 });
 
-describe('when the node of an instance fails, and nothing comes from it', () => {
+describe('when the node of a silent instance fails', () => {
   const hang = async (): Promise<{
     registry: FakeRegistry;
     hung: TestServer;

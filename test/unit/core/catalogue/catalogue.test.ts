@@ -172,7 +172,7 @@ describe('own changes', () => {
     expect(catalogueSent(node, 'catalogue-digest')).toHaveLength(3);
   });
 
-  it('that no packet can carry are announced by their head', () => {
+  it('that are too large for a packet are announced by their version, so that peers pull them', () => {
     const node = withPeer();
     put(node, { a: 'x'.repeat(900), b: 'y'.repeat(900) });
     node.advance(20);

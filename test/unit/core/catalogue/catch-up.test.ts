@@ -1,4 +1,4 @@
-/** When a node may say that it has the catalogue, and how it gets changes without packets. */
+/** When a node counts its catalogue as complete, and how it gets changes while UDP is blocked. */
 
 import { describe, expect, it } from 'vitest';
 

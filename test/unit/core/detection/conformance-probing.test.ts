@@ -256,7 +256,7 @@ describe('a probe', () => {
   });
 });
 
-describe('a probe for another', () => {
+describe('a probe on behalf of another node', () => {
   // Go: TestMemberList_setProbeChannels, TestMemberList_setAckHandler
   it('ends with its nack: a later ack is not forwarded', () => {
     const node = new Harness();

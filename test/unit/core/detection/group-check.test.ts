@@ -1,4 +1,4 @@
-/** What a node does when the members that follow it may have ended together. */
+/** How a node detects that several of its successors on the ring have died together. */
 
 import { describe, expect, it } from 'vitest';
 
@@ -208,7 +208,7 @@ describe('a node that has declared a group failed', () => {
   const pushPulls = ({ node }: Scene) =>
     node.exchanges().flatMap(({ to, request }) => (request.kind === 'push-pull' ? to.ip : []));
 
-  it('pings those in turn that nobody saw end, four times a second, and then gives up', () => {
+  it('pings the members whose death nobody saw, in turn and four times a second, and then gives up', () => {
     const scene = declared();
     expect(pinged(scene, 1_000).toSorted().join('')).toBe('ddee');
     scene.run(searchMs);

@@ -1,4 +1,4 @@
-/** The waits that follow the measured distance of a member. */
+/** Timeouts grow with the measured round-trip time to a member. */
 
 import { expect, it } from 'vitest';
 

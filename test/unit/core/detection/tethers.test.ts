@@ -1,4 +1,4 @@
-/** Whom a node holds a tether with, and what it makes of one that closes. */
+/** Which members a node keeps a tether (an idle TCP connection) to, and what it does when one closes. */
 
 import { describe, expect, it } from 'vitest';
 
@@ -151,7 +151,7 @@ describe('a tether that closes', () => {
     expect(node.member('b')?.status).toBe('failed');
   });
 
-  it('leads to a suspicion if nobody else finds the same', () => {
+  it('leads only to a suspicion if no other node reports refused connections', () => {
     const { node, tether } = tetheredTo('bc');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node);

@@ -1,4 +1,4 @@
-/** Which nodes a member of Consul's pool takes for members of the same. */
+/** Which nodes a member of Consul's gossip pool accepts as members. */
 
 import { describe, expect, it } from 'vitest';
 

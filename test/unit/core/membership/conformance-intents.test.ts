@@ -251,7 +251,7 @@ describe('the state for a push/pull', () => {
   });
 
   // Go: TestDelegate_MergeRemoteState, TestMemberlist_UserData
-  it('of another leaves intents for members that are unknown: a join of 20, a leave of 16', () => {
+  it('from another node is stored as intents for unknown members: a join at time 20, a leave at time 16', () => {
     const node = new Harness();
     const userState = codec.encodeSerf({
       kind: 'serf-state',

@@ -117,7 +117,7 @@ describe('a death', () => {
   });
 
   // Go: TestMemberList_DeadNodeLeft
-  it('in its own name is a leave that is passed on; then the name may return elsewhere', () => {
+  it('that the member announces itself is forwarded as a leave, and frees the name for another address', () => {
     const node = settled('b', 'c');
     node.hear('b', dead('b', 1, 'b'));
     expect(node.member('b')?.nodeState).toBe('left');

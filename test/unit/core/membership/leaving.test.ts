@@ -1,4 +1,4 @@
-/** A node that leaves tells its intent before its departure, waits no longer than it must, and answers each call. */
+/** A node announces its leave before it departs, waits no longer than it must, and answers each call of `leave`. */
 
 import { expect, it } from 'vitest';
 import { directLeaveMs } from '../../../../src/core/membership/leaving.ts';

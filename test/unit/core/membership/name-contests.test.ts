@@ -1,4 +1,4 @@
-/** A name that is claimed from another address than is known: by its next life, or by somebody else. */
+/** A known name is claimed from a new address, either by the restarted member or by another node. */
 
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/address.ts';

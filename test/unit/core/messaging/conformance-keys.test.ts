@@ -1,4 +1,4 @@
-/** Go's tests of the key manager, each told again in a simulated cluster of two with keyrings. */
+/** Go's tests of the key manager, ported to a simulated cluster of two nodes with keyrings. */
 
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../../src/core/engine.ts';

@@ -85,7 +85,7 @@ describe('a node called zip, a webserver in east-aws,', () => {
   });
 });
 
-describe('a query from another', () => {
+describe('a query from another node', () => {
   // Go: TestSerf_query_oldMessage
   it('from before the window of a clock at 1,512 is not passed on', () => {
     const node = new Harness();

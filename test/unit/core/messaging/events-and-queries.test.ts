@@ -202,7 +202,7 @@ describe('a query of this node', () => {
 const questions = (node: Harness) =>
   node.outputs.flatMap((output) => (output.kind === 'query' ? [output.query] : []));
 
-describe('a query from another', () => {
+describe('a query from another node', () => {
   // Go: TestQueryFlags
   it('is delivered once, acknowledged if asked, answered once, and forwarded', () => {
     const node = new Harness();

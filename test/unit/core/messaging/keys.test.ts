@@ -56,7 +56,7 @@ describe('a key operation', () => {
     });
   });
 
-  it('without an answer from everybody names the silent', () => {
+  it('names the members that did not answer', () => {
     const node = new Harness({ probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'));
     const use = {

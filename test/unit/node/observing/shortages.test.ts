@@ -1,4 +1,4 @@
-/** What a node says about its machine, in the log and to the doctor. */
+/** A node reports a shortage of resources in its log and to the doctor, and warns if strangers can reach it. */
 
 import { expect, it, vi } from 'vitest';
 

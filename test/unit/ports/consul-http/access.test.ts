@@ -1,4 +1,4 @@
-/** Who may ask Consul's HTTP: by token, and by the name that the request was sent to. */
+/** Access to the Consul HTTP port depends on the request's token and its Host header. */
 
 import { describe, expect, it } from 'vitest';
 import {
@@ -14,7 +14,7 @@ function statusOf(options: AccessOptions, method: string, headers: Record<string
 
 const token = (text: string) => ({ 'x-consul-token': text });
 
-describe('a request', () => {
+describe('a request to the Consul HTTP port', () => {
   it.each([
     [{}, [undefined, undefined, undefined, undefined]],
     [{ readToken: '', writeToken: '' }, [undefined, undefined, undefined, undefined]],

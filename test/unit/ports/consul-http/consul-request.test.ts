@@ -6,7 +6,7 @@ import { consistencyOf, flagOf, waitOf } from '../../../../src/ports/consul-http
 
 const query = (text: string): URLSearchParams => new URLSearchParams(text);
 
-describe('a question with an index', () => {
+describe('a blocking query', () => {
   it.each([
     ['index=7', 300_000],
     ['index=7&wait=', 300_000],

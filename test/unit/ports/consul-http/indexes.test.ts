@@ -1,4 +1,4 @@
-/** Waiting for news by an index: nobody misses any, is woken for something else, or is forgotten. */
+/** A blocking query misses no change of its data, is woken by no other change, and always ends. */
 
 import { getEventListeners } from 'node:events';
 

@@ -1,4 +1,4 @@
-/** Services as Consul's clients write them, and what they hear of those that are wrong: in Consul's words. */
+/** Parsing the registrations of Consul's clients. An invalid one gets Consul's own error message. */
 
 import { describe, expect, it } from 'vitest';
 import { parse } from '../../../../src/ports/consul-http/body-fields.ts';

@@ -1,4 +1,4 @@
-/** Questions of DNS about members and services: what is answered, and what is not there. */
+/** The DNS answers for members and services, and for names that do not exist. */
 
 import { decode } from 'dns-packet';
 import type { StringAnswer } from 'dns-packet';

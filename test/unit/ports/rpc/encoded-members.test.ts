@@ -1,4 +1,4 @@
-/** A coalesced event is put together from members that were encoded as they came. */
+/** The RPC server encodes each member when its event arrives, and builds a coalesced event from those bytes. */
 
 import { NEVER, Subject } from 'rxjs';
 import { afterEach, expect, it, vi } from 'vitest';
@@ -13,7 +13,7 @@ import { createSimulation } from '../../../../src/testing/index.ts';
 
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
-it('the end of a burst encodes no member, and gives the bytes of the whole record', () => {
+it('no member is encoded at the end of a burst, and the event has the same bytes as a fresh encoding', () => {
   const sim = createSimulation({ seed: 1 });
   sim.startSettled(20);
   const members: Member[] = [...sim.liveNodes[0]!.members.values()];

@@ -1,4 +1,4 @@
-/** Refusals in Serf's words: scripts look for them. */
+/** The RPC port uses the exact text of Serf's error messages, because scripts match on it. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What the RPC port is told: a key that is not understood would leave it open to everybody. */
+/** Validation of the RPC port's options. An ignored auth key would leave the port open to everybody. */
 
 import { describe, expect, it } from 'vitest';
 

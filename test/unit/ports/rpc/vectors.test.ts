@@ -1,4 +1,4 @@
-/** What Go's clients and agents said to each other on RPC ports, read and written by Folkmoot. */
+/** Folkmoot decodes and encodes the recorded RPC traffic between Go's clients and agents. */
 
 import { describe, expect, it } from 'vitest';
 

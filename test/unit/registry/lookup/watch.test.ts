@@ -1,4 +1,4 @@
-/** What `watch`, `services$` and `waitFor` tell. */
+/** What `watch` and `services$` emit, and when `waitFor` resolves. */
 
 import { describe, expect, it, vi } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What can be given to the registry, what it makes of it, and what it says to the rest. */
+/** The defaults and the validation of the options of a registry, a service and a check. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** The certificates of a check: Node takes anything for one, and then trusts others than its user named. */
+/** A check validates its certificates. Node.js accepts any value, and would then trust the wrong authorities. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** Calls that come while an earlier call is still under way. */
+/** Calls of a registry that begin while an earlier call is still under way. */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What a node offers itself: registered, changed, and taken out. */
+/** Registering, updating and deregistering a node's own services. */
 
 import { describe, expect, it, vi } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** What a node offers itself, told again to a new registrar when the thread was lost. */
+/** After the worker thread has crashed, a node registers its services again with the new registrar. */
 
 import { describe, expect, it } from 'vitest';
 

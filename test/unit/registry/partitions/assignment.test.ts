@@ -1,4 +1,6 @@
-/** The grace periods of an assignment that hears only of the changed instances. */
+/**
+ * The assignment of partitions keeps its grace periods, although it is told only of the instances that have changed.
+ */
 
 import { expect, it } from 'vitest';
 

@@ -105,7 +105,7 @@ it.each<[see: string, options: object, refusal: string | undefined]>([
   ['a held count8 legacy', {}, undefined],
   ['a count8', {}, undefined],
   ['a held count8, b', {}, undefined],
-])('own beside %j with %j refuses the option %s', async (see, options, refusal) => {
+])('with the instances %j, own(%j) refuses the option %s', async (see, options, refusal) => {
   const server = new Server(new Time(), 'me', { count: 1 });
   server.see(instancesOf(see, 1));
   const owning = server.partitions.own({ acquire() {}, sync() {}, release() {}, ...options });

@@ -1,4 +1,4 @@
-/** What the status says of one partition, and whether the node a may stop, as tables. */
+/** Tables of the reported status of a partition, and of whether server `a` may stop. */
 
 import assert from 'node:assert/strict';
 import { describe, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** What stays resolvable when many members fail at once, or this process was away. */
+/** Which instances stay resolvable when many members fail at once, or after a pause of this process. */
 
 import { describe, expect, it } from 'vitest';
 

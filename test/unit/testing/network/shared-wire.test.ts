@@ -1,4 +1,4 @@
-/** Packets handed over as messages: the same must happen as with bytes. */
+/** The simulator can skip the encoding of packets. The result must be the same as with encoded packets. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** How the questions in the engine's batches reach a delegate that blocks the main thread. */
+/** How the engine's calls of a delegate are scheduled when that delegate blocks the main thread. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -76,7 +76,7 @@ it('questions that expire while they wait are dropped', async () => {
   expect(seen).toEqual(['merge a', 'merge d']);
 });
 
-it('a backlog that expired on its way costs only one call', async () => {
+it('a batch of questions that has expired before it arrives causes only one call of the delegate', async () => {
   const { seen, deliver } = gate(0);
   deliver(['merge a', 'merge b', 'alive c'], { ageMs: 6_000 });
   await nextTurn();

@@ -259,7 +259,7 @@ describe('the catalogue updates of an outbox', () => {
 });
 
 describe('the registrar’s updates in an outbox', () => {
-  it('have a reply after the own changes that its request made', () => {
+  it('send the reply to a request no earlier than the changes that the request made', () => {
     const bench = new Bench();
     for (let owner = 0; owner < 400; owner += 1)
       bench.put(`owner-${owner}`, '1', 'x'.repeat(4_000));
@@ -270,7 +270,7 @@ describe('the registrar’s updates in an outbox', () => {
     expect(bench.news[0]?.replies).toEqual([{ id: 7, reply: { ok: true, outputs: [] } }]);
   });
 
-  it('have the latest run of each check that is due, and every expiry', () => {
+  it('keep only the latest due run of each check, but every expiry', () => {
     const bench = new Bench();
     // A main side that takes nothing: two batches go out, the rest waits.
     for (let run = 1; run <= 1_000; run += 1) {

@@ -1,4 +1,4 @@
-/** Who keeps a port while its engine is started again, on a network in memory. */
+/** A placeholder holds a node's port while its engine restarts. The network is in memory. */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 

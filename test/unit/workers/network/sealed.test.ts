@@ -10,7 +10,7 @@ it.each([
   { what: 'small', bytes: 1000, type: messageTypes.compress },
   { what: 'large', bytes: compressedBytesMax, type: messageTypes.pushPull },
   { what: 'so large that it has to be', bytes: 20 * 1024 * 1024, type: messageTypes.compress },
-])('a state that is $what is compressed only where it does not take long', ({ bytes, type }) => {
+])('a state that is $what is compressed only if that is quick', ({ bytes, type }) => {
   const userState = new Uint8Array(bytes);
   const message = { kind: 'push-pull', join: false, nodes: [], userState } as const;
   const stream = sealed(message, { security, compressedBytesMin: 0, isDialer: false });

@@ -1,4 +1,4 @@
-/** The keyring file: read as Go reads it, written as Go writes it, but whole at every moment. */
+/** The keyring file has Go's format, and is replaced atomically. */
 // @module-tag io
 
 import {

@@ -1,4 +1,4 @@
-/** Folkmoot's client with agents that behave badly: late, in halves, not at all, or not for long. */
+/** The RPC client copes with agents that answer late, in part or never, or that drop the connection. */
 // @module-tag io
 
 import type { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** Folkmoot's client in the place of Go's: the agents that were recorded answer it, byte for byte. */
+/** The RPC client sends the same bytes as Go's client, and understands the recorded answers of Go agents. */
 // @module-tag io
 
 import type { Socket } from 'node:net';

@@ -1,4 +1,4 @@
-/** Who gives way when all connections together hold too much. */
+/** Which RPC connection is closed when the buffers of all connections together exceed their limit. */
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,4 @@
-/** How a connection reads and writes, on a socket whose kernel is played by the test. */
+/** How an RPC connection reads and writes, on a fake socket that the test controls. */
 // @module-tag io
 
 import type { Socket } from 'node:net';

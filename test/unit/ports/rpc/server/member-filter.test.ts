@@ -1,4 +1,4 @@
-/** The expressions that members are filtered by come from a client, and are built where others wait. */
+/** A client's member filters are limited in size, because compiling them delays all other clients. */
 
 import { describe, expect, it, vi } from 'vitest';
 

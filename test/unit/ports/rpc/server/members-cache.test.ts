@@ -1,4 +1,4 @@
-/** What the RPC server keeps encoded of members is what encoding them afresh gives, after any facts. */
+/** After any facts, the RPC server's cache of encoded members equals a fresh encoding. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

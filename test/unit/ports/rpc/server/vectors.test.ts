@@ -1,4 +1,4 @@
-/** Folkmoot's server in the place of the Go agents that were recorded: the same bytes come in. */
+/** The RPC server gets recorded requests, and must answer as the Go agents did. */
 
 import { describe, expect, it } from 'vitest';
 import { Subject, from } from 'rxjs';
