@@ -92,7 +92,7 @@ describe('a Folkmoot node', { concurrent: true }, () => {
     { first: 'blue', second: 'green' },
     { first: 'blue', second: '' },
     { first: '', second: 'green' },
-  ])('labelled "$second" does not join one labelled "$first"', async ({ first, second }) => {
+  ])('labelled $second does not join one labelled $first', async ({ first, second }) => {
     await using crew = new Crew();
     const host = crew.add(await startHost());
     const node = await host.createNode({ name: 'first', label: first });

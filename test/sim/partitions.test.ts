@@ -169,7 +169,7 @@ describe('a server that stays away', () => {
     critical: (registration) => registration.update({ checks: [{ ttlMs: 1_000 }] }),
   };
 
-  it.each(Object.entries(ways))('%s is replaced after the grace period', async (_, leave) => {
+  it.each(Object.entries(ways))('is replaced after the grace period (%s)', async (_, leave) => {
     const { cluster, moves, holders, expectSettled } = await partitionedCluster({ owning: abcd });
     await cluster.call('d', ({ registry }) =>
       leave(registry.registrations.get('log') as Registration),

@@ -32,7 +32,7 @@ describe('the death of a process', () => {
     { nodes: 40, joiners: 1 },
     { nodes: 1, joiners: 20 },
   ])(
-    'is known within 0.5 s if it comes 50 ms after $joiners joined $nodes',
+    'is known within 0.5 s if it comes 50 ms after $joiners nodes have joined a cluster of $nodes',
     ({ nodes, joiners }) => {
       const simulation = createSimulation({ seed: nodes, checks: 'sampled' });
       simulation.startSettled(nodes);

@@ -116,7 +116,7 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     ['an interrupt, not to leave', 'SIGINT', { skip_leave_on_interrupt: true }, 1, 'failed'],
     ['a termination', 'SIGTERM', {}, 1, 'failed'],
     ['a termination, to leave', 'SIGTERM', { leave_on_terminate: true }, 0, 'left'],
-  ])('%s ends the agent as it ends a Serf agent', async (_, signal, config, exitCode, status) => {
+  ])('ends the agent as it ends a Serf agent: %s', async (_, signal, config, exitCode, status) => {
     await using crew = new Crew();
     const other = crew.add(await startFolkmootAgent());
     const agent = crew.add(

@@ -58,7 +58,7 @@ describe('a gRPC check of a server of grpc-js', () => {
     { service: 'log', is: 'passing', says: 'SERVING' },
     { service: 'old', is: 'critical', says: 'NOT_SERVING' },
     { service: 'nobody', is: 'critical', says: 'gRPC status 5 who is that' },
-  ])('asks for "$service" and is $is: $says', async ({ service, is, says }) => {
+  ])('asks for $service and is $is: $says', async ({ service, is, says }) => {
     using server = await grpcServer(ServerCredentials.createInsecure());
     const outcome = await runGrpcProbe(at(server.port, service), signal);
     expect(outcome.status).toBe(is);

@@ -45,16 +45,20 @@ it.each([
   expect(await ask(`${path}?${name}=ture`, init)).toMatchObject({ status: 400, text });
 });
 
-it.each(['None', 'null', 'undefined'])('reads the boolean %s as Consul does', async (value) => {
-  const put = (path: string) => ask(`agent/${path}`, { method: 'PUT', body: '{ "Name": "kept" }' });
-  await register({ Name: 'kept', Check: { TTL: '1h' } });
-  expect((await put(`service/register?replace-existing-checks=${value}`)).status).toBe(200);
-  expect((await ask('agent/checks')).text).toContain('service:kept');
-  await put('service/deregister/kept');
-  expect((await put(`force-leave/nobody?prune=${value}`)).text).toContain('No node found');
-  expect((await ask(`agent/members?wan=${value}`)).text).toContain('"n1.dc1"');
-  expect((await ask(`health/service/kept?passing=${value}`)).status).toBe(400);
-});
+it.each(['None', 'null', 'undefined'])(
+  'reads the text "%s" in a boolean parameter as Consul does',
+  async (value) => {
+    const put = (path: string) =>
+      ask(`agent/${path}`, { method: 'PUT', body: '{ "Name": "kept" }' });
+    await register({ Name: 'kept', Check: { TTL: '1h' } });
+    expect((await put(`service/register?replace-existing-checks=${value}`)).status).toBe(200);
+    expect((await ask('agent/checks')).text).toContain('service:kept');
+    await put('service/deregister/kept');
+    expect((await put(`force-leave/nobody?prune=${value}`)).text).toContain('No node found');
+    expect((await ask(`agent/members?wan=${value}`)).text).toContain('"n1.dc1"');
+    expect((await ask(`health/service/kept?passing=${value}`)).status).toBe(400);
+  },
+);
 
 describe('a blocking query for changes', () => {
   /** The next answer that differs, well before the test runs out of time. */

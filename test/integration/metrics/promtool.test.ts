@@ -25,7 +25,7 @@ const promtool = (args: readonly string[], input = '') =>
 it.each([
   ['the alert rules', alerts],
   ['the dashboard', dashboard],
-])('%s use only metrics that exist', (_, text) => {
+])('only metrics that exist appear in %s', (_, text) => {
   const asked = [...text.matchAll(/\bfolkmoot_\w+/g)].map(([name]) => name);
   const names = new Set(
     metrics.flatMap(({ name, type }) =>

@@ -76,7 +76,7 @@ describe('a malformed response', () => {
     ['HTTP/1.1 200 OK\r\nServer: x\r\n', 'closed: status 200, but the rest is missing'],
     ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nok\r\n', 'a chunk without its size'],
     [`HTTP/1.1 200 OK\r\nX: ${'x'.repeat(checkHeadBytesMax)}`, `more than ${checkHeadBytesMax}`],
-  ])('gets an error that names the fault: %j', (answer, reason) => {
+  ])('gets an error that names the fault: $0', (answer, reason) => {
     expect(() => read(answer)).toThrow(reason);
     expect(() => read(answer, { size: 1 })).toThrow(reason);
   });

@@ -34,7 +34,7 @@ describe('what a check returns', () => {
     [{ status: undefined }, 'undefined'],
     [() => true, 'a function'],
     [Symbol('x'), 'Symbol(x)'],
-  ])('counts as critical if it is not a valid result, and says so: %j', (said, what) => {
+  ])('counts as critical if it is not a valid result, and says so: $1', (said, what) => {
     const { status, output } = judgeResult(said);
     expect(status).toBe('critical');
     expect(output).toContain(

@@ -8,6 +8,6 @@ it.each([
   ['WBE', 'web'],
   ['dbs', 'db'],
   ['database', undefined],
-])('the name nearest to %s is %s', (text, nearest) => {
+])('nearestText(%j) returns %j', (text, nearest) => {
   expect(nearestText(text, ['db', 'one', 'web'])).toBe(nearest);
 });

@@ -43,7 +43,7 @@ describe('a registry that follows a service', () => {
   });
 
   it.each(['failed', 'left', undefined] as const)(
-    'aborts when the member is %s',
+    'aborts when the member fails, leaves or is no longer listed (status: %s)',
     async (status) => {
       const { node, registry, follower, heard } = await world();
       node.offer('a', 'log', { port: 1 });

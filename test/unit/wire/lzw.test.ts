@@ -30,7 +30,7 @@ describe('LZW', () => {
   const edges = loadVectors<EdgeVector>('lzw-decode-edge');
 
   // Go: TestCompressDecompressPayload
-  it.each(records)('packs and unpacks "$name" as Go does', (record) => {
+  it.each(records)('packs and unpacks $name as Go does', (record) => {
     const input = fromBase64(record.inputB64);
     const packed = fromBase64(record.lzwB64);
     const encoded = encodeLzw(input, plenty);
@@ -39,7 +39,7 @@ describe('LZW', () => {
   });
 
   it.each(records.filter(({ name }) => name !== 'empty'))(
-    'wraps "$name" in the message that Go makes of it',
+    'wraps $name in the message that Go makes of it',
     (record) => {
       const input = fromBase64(record.inputB64);
       const message = compress(input);

@@ -122,7 +122,7 @@ describe('the codec of compound messages', () => {
   const records = loadVectors<CompoundVector>('memberlist-compound');
 
   // Go: TestDecodeCompoundMessage_Trunc
-  it.each(records)('reads "$name" as Go does', ({ hex, parts, truncated, error }) => {
+  it.each(records)('reads $name as Go does', ({ hex, parts, truncated, error }) => {
     const bytes = fromHex(hex);
     const read: string[] = [];
     const readAll = () =>
@@ -135,7 +135,7 @@ describe('the codec of compound messages', () => {
 
   it.each(
     records.filter(({ truncated, name }) => truncated === undefined && name !== 'with-empty-part'),
-  )('writes "$name" byte for byte', ({ hex, parts }) => {
+  )('writes $name byte for byte', ({ hex, parts }) => {
     expect(toHex(encodeCompound(parts.map(fromHex)))).toBe(hex);
   });
 

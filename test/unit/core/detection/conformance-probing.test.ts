@@ -164,7 +164,7 @@ describe('a probe', () => {
     { streamProbes: false, versions: Uint8Array.of(1, 5, 2, 2, 5, 5) },
     { streamProbes: true, versions: Uint8Array.of(1, 2, 2, 2, 5, 5) },
   ])(
-    'suspects a silent member without a TCP ping if that is off, or the member is too old: $streamProbes',
+    'suspects a silent member without a TCP ping if that is off, or the member is too old (streamProbes: $streamProbes)',
     ({ streamProbes, versions }) => {
       const { node, target } = probing({ streamProbes }, versions);
       node.advance(1001);

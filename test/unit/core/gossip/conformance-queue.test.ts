@@ -132,7 +132,7 @@ describe('formulas', () => {
     { confirmations: 4, elapsedMs: 5000, remainingMs: -3000 },
     { confirmations: 5, elapsedMs: 10_000, remainingMs: -8000 },
   ])(
-    'leave $remainingMs ms of a suspicion after $elapsedMs with $confirmations of 3 confirmations',
+    'leave $remainingMs ms of a suspicion after $elapsedMs ms with $confirmations of 3 confirmations',
     ({ confirmations, elapsedMs, remainingMs }) => {
       const lengthMs = suspicionLengthMs(confirmations, 3, { minMs: 2000, maxMs: 30_000 });
       expect(lengthMs - elapsedMs).toBe(remainingMs);

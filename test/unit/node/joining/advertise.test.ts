@@ -99,7 +99,7 @@ describe('a public address', () => {
     ['::1', false],
     ['fd00::1', false],
     ['169.254.1.1', false],
-  ])('is one that the internet reaches: %s %s', (ip, expected) => {
+  ])('is one that the internet reaches (%s: %s)', (ip, expected) => {
     expect(isPublic(ip)).toBe(expected);
   });
 });

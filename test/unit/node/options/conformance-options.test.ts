@@ -74,17 +74,20 @@ describe('an address text', () => {
   ];
 
   // Go: TestMemberList_ResolveAddr
-  it.each(cases)('$text leads to $ip, port $port, with a name before it too', async (expected) => {
-    for (const name of [undefined, 'foo.bar']) {
-      const text = name === undefined ? expected.text : `${name}/${expected.text}`;
-      const { targets } = await resolveAddresses([text], { portDefault: port });
-      const [first] = targets;
-      expect(first?.target).toMatchObject({ port: expected.port, ...(name && { name }) });
-      // What localhost is, is the system's to say.
-      const ip = first?.target.ip ?? '';
-      expect(ip).toBe(expected.ip ?? parseIp(ip));
-    }
-  });
+  it.each(cases)(
+    '$text resolves to its IP address and the port $port, also after a node name',
+    async (expected) => {
+      for (const name of [undefined, 'foo.bar']) {
+        const text = name === undefined ? expected.text : `${name}/${expected.text}`;
+        const { targets } = await resolveAddresses([text], { portDefault: port });
+        const [first] = targets;
+        expect(first?.target).toMatchObject({ port: expected.port, ...(name && { name }) });
+        // What localhost is, is the system's to say.
+        const ip = first?.target.ip ?? '';
+        expect(ip).toBe(expected.ip ?? parseIp(ip));
+      }
+    },
+  );
 
   // Go: TestMemberList_ResolveAddr
   it.each([':80', 'foo.bar/:80', 'localhost:80000', 'foo.bar/localhost:80000', '/127.0.0.1:80'])(

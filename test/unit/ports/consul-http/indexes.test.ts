@@ -148,7 +148,7 @@ describe('an index that Lua has rounded to 14 digits', () => {
   const fromLua = (index: number, escape: (text: string) => string = encodeURIComponent) =>
     waitOf(new URLSearchParams(`index=${escape(index.toExponential(13).replace(/\.?0+e/, 'e'))}`))!;
 
-  it.each([2026, 2060])('waits for the next change, and no longer, in %i', (year) => {
+  it.each([2026, 2060])('waits for the next change, and no longer, in the year %i', (year) => {
     vi.setSystemTime(Date.UTC(year, 0));
     for (let agent = 0; agent < 200; agent += 1) {
       const indexes = indexesOf(`n${agent}`);

@@ -73,11 +73,14 @@ describe('resolve', () => {
     expect(nodesOf(registry)).toEqual(['a', 'b', 'c']);
   });
 
-  it.each(['left', undefined] as const)('forgets a member that is %s', async (status) => {
-    const { node, registry } = await three();
-    node.setMember('b', status);
-    expect(nodesOf(registry, { healthy: false })).toEqual(['a', 'c']);
-  });
+  it.each(['left', undefined] as const)(
+    'forgets a member that has left or is no longer listed (status: %s)',
+    async (status) => {
+      const { node, registry } = await three();
+      node.setMember('b', status);
+      expect(nodesOf(registry, { healthy: false })).toEqual(['a', 'c']);
+    },
+  );
 
   it.each(['suspect', 'leaving'] as const)(
     'puts a %s member last, in every order that does not depend on a key',

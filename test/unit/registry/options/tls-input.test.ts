@@ -46,7 +46,7 @@ describe('certificates of a check', () => {
     [{ cert: client.cert, key: client.cert }, /tls\.key .*PRIVATE KEY/],
     [{ servername: '' }, /tls\.servername/],
     [{ caFile: 'x' }, /There is no option tls\.caFile/],
-  ])('%j are refused by name', (tls, text) => {
+  ])('are refused with the message $1 (row %$)', (tls, text) => {
     expect(() => parseTls('tls', tls)).toThrow(text);
   });
 });

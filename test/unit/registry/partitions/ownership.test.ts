@@ -105,15 +105,18 @@ it.each<[see: string, options: object, refusal: string | undefined]>([
   ['a held count8 legacy', {}, undefined],
   ['a count8', {}, undefined],
   ['a held count8, b', {}, undefined],
-])('with the instances %j, own(%j) refuses the option %s', async (see, options, refusal) => {
-  const server = new Server(new Time(), 'me', { count: 1 });
-  server.see(instancesOf(see, 1));
-  const owning = server.partitions.own({ acquire() {}, sync() {}, release() {}, ...options });
-  assert.equal(
-    await owning.catch((error: { details: { option: string } }) => error.details.option),
-    refusal,
-  );
-});
+])(
+  'with the instances %j, own(%j) refuses only an option that conflicts or is invalid (refused: %s)',
+  async (see, options, refusal) => {
+    const server = new Server(new Time(), 'me', { count: 1 });
+    server.see(instancesOf(see, 1));
+    const owning = server.partitions.own({ acquire() {}, sync() {}, release() {}, ...options });
+    assert.equal(
+      await owning.catch((error: { details: { option: string } }) => error.details.option),
+      refusal,
+    );
+  },
+);
 
 it('a second call of own for the same instance is refused', async () => {
   const { partitions } = (await play([{}])).server;

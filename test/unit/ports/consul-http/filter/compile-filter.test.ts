@@ -106,7 +106,7 @@ describe('a filter', () => {
     ['Service.Port == 1 xor x', '1:19 (18): no match found, expected: "and", "or" or the end'],
     [`${'('.repeat(1_000)}x`, /^More than 64 parentheses/],
     [`${'not '.repeat(1_000)}x`, /^More than 64 parentheses/],
-  ])('%s is refused', (expression, reason) => {
+  ])('$0 is refused', (expression, reason) => {
     const compile = () => compileFilter(expression, filterFields.entry);
     expect(compile).toThrow(expect.objectContaining({ status: 500 }) as Error);
     const prefix = 'Failed to create boolean expression evaluator: ';

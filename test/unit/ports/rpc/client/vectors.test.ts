@@ -25,7 +25,7 @@ const transcripts = loadVectors<Transcript>('ipc-transcripts');
 
 describe('Folkmoot’s client in the place of a Go client', () => {
   it.each(transcripts)(
-    'gets "$clientResult" for $command $note from $agent, and sends the recorded bytes',
+    'gets $clientResult for $command $note from $agent, and sends the recorded bytes',
     async (record) => {
       const said = bytesFrom('client', record.chunks);
       const { asked } = readClient(said);

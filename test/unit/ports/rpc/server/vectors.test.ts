@@ -52,7 +52,7 @@ describe('Folkmoot’s server in the place of a Go agent', () => {
     expect(isClosed).toBe(false);
   });
 
-  it.each(mishaps)('takes "$name" as $agent did', async ({ name, chunks, ...record }) => {
+  it.each(mishaps)('takes $name as $agent did', async ({ name, chunks, ...record }) => {
     const { said, isClosed } = await replay(chunks, name);
     const expected = differing.get(name);
     expect(said).toEqual(expected?.decoded ?? record.agentDecoded);
