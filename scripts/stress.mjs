@@ -8,7 +8,7 @@ import { readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { build } from './packages.mjs';
+import { ensureBuilt } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
 
 // Scenarios may be written in TypeScript.
@@ -51,7 +51,7 @@ async function list() {
 }
 
 async function run(file) {
-  build();
+  ensureBuilt();
   const { options, run: start } = (await import(pathToFileURL(file).href)).default;
   const { values } = parseArgs({
     args,
