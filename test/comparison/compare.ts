@@ -1,87 +1,93 @@
 /** Plays one program on two builds, and finds where the later one is clearly worse. */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
-import { Piscina } from 'piscina';
-
-import { measuresOf, tolerances } from './measures.ts';
-import type { Measure, Outcome } from './measures.ts';
+import { mean, tolerances } from './measures.ts';
+import type { Measure } from './measures.ts';
 import type { Program } from './programs.ts';
 import { trades } from './trades.ts';
+import { verdictOn } from './verdict.ts';
 
-/** Two builds draw different random numbers. So a difference counts only if it shows with this many seeds. */
-const seeds = 3;
+export interface Player {
+  readonly version: string;
+  play(program: Program): Promise<Measure[]>;
+}
 
+/** `value` and `earlier` are means over `seeds` seeds. */
 export interface Regression extends Measure {
   readonly earlier: number;
+  readonly seeds: number;
   /** The version of the earlier build. */
   readonly beside: string;
   readonly program: Program;
 }
 
-export class Build {
-  readonly version: string;
-  readonly #thread: Piscina<Program, Outcome>;
-  readonly #played = new Map<string, Measure[]>();
-
-  constructor(root: string) {
-    this.version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version;
-    const filename = new URL('play.mjs', import.meta.url).href;
-    this.#thread = new Piscina({
-      filename,
-      workerData: root,
-      minThreads: 1,
-      maxThreads: 1,
-      resourceLimits: { maxYoungGenerationSizeMb: 192 },
-    });
-  }
-
-  async play(program: Program): Promise<Measure[]> {
-    const key = JSON.stringify(program);
-    const measures = this.#played.get(key) ?? measuresOf(program, await this.#thread.run(program));
-    this.#played.set(key, measures);
-    return measures;
-  }
-
-  close(): Promise<void> {
-    return this.#thread.destroy();
-  }
-}
-
+/** The program's own seed flags figures, and fresh seeds decide about them. */
 export async function regressions(
   program: Program,
-  earlier: Build,
-  later: Build,
+  earlier: Player,
+  later: Player,
 ): Promise<Regression[]> {
-  let found = await worseWith(program, earlier, later);
-  for (let more = 1; more < seeds && found.length > 0; more++) {
-    const again = await worseWith({ ...program, seed: program.seed + more }, earlier, later);
-    found = found.filter((one) => again.some((other) => subjectOf(one) === subjectOf(other)));
+  const found: Regression[] = [];
+  for (const flagged of await worseWith(program, earlier, later)) {
+    const means = await replay(flagged, earlier, later);
+    if (means !== undefined && !isTrade(means)) found.push(means);
   }
   return found;
+}
+
+/** Returns the figure's means if they are worse. */
+async function replay(
+  flagged: Regression,
+  earlier: Player,
+  later: Player,
+): Promise<Regression | undefined> {
+  const { program } = flagged;
+  const samples: Regression[] = [];
+  for (let seeds = 1; ; seeds++) {
+    const figures = await playOnBoth({ ...program, seed: program.seed + seeds }, earlier, later);
+    samples.push(figures.find((one) => subjectOf(one) === subjectOf(flagged))!);
+    const means = {
+      ...flagged,
+      seeds,
+      value: mean(samples.map((one) => one.value)),
+      earlier: mean(samples.map((one) => one.earlier)),
+    };
+    const rises = [flagged, ...samples].map((one) => one.value - one.earlier);
+    const verdict = verdictOn(rises, toleranceOf(means));
+    if (verdict !== 'undecided') return verdict === 'worse' ? means : undefined;
+  }
 }
 
 /** Compares the builds with the program's own seed alone. */
 export async function worseWith(
   program: Program,
-  earlier: Build,
-  later: Build,
+  earlier: Player,
+  later: Player,
 ): Promise<Regression[]> {
+  return (await playOnBoth(program, earlier, later)).filter((one) => {
+    // Written so that a value that is no number counts as worse.
+    const isAlike = one.value <= one.earlier + toleranceOf(one);
+    return !isAlike && !isTrade(one);
+  });
+}
+
+async function playOnBoth(program: Program, earlier: Player, later: Player): Promise<Regression[]> {
   const [before, after] = await Promise.all([earlier.play(program), later.play(program)]);
-  return after
-    .map((one, at) => ({
-      ...one,
-      earlier: before[at]?.value ?? 0,
-      beside: earlier.version,
-      program,
-    }))
-    .filter((one) => {
-      const { times, plus } = tolerances[one.name];
-      // Written so that a value that is no number counts as worse.
-      const isAlike = one.value <= one.earlier * times + plus;
-      return !isAlike && !trades.some(({ covers }) => covers(one));
-    });
+  return after.map((one, at) => ({
+    ...one,
+    earlier: before[at]?.value ?? 0,
+    seeds: 1,
+    beside: earlier.version,
+    program,
+  }));
+}
+
+function toleranceOf({ name, earlier }: Regression): number {
+  const { times, plus } = tolerances[name];
+  return earlier * (times - 1) + plus;
+}
+
+function isTrade(one: Regression): boolean {
+  return trades.some(({ covers }) => covers(one));
 }
 
 function subjectOf({ name, caller }: Measure): string {
@@ -89,5 +95,6 @@ function subjectOf({ name, caller }: Measure): string {
 }
 
 export function describeRegression(one: Regression): string {
-  return `${subjectOf(one)}: ${Math.round(one.value)}, and ${Math.round(one.earlier)} in ${one.beside}`;
+  const means = `${one.value.toFixed(1)}, and ${one.earlier.toFixed(1)} in ${one.beside}`;
+  return `${subjectOf(one)}: ${means} (means of ${one.seeds} seeds)`;
 }

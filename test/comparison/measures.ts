@@ -21,7 +21,7 @@ export interface Outcome {
   readonly bytes: number;
 }
 
-/** A value is clearly worse than an earlier one if it exceeds `earlier * times + plus`. */
+/** A value is flagged if it exceeds `earlier * times + plus`. */
 export const tolerances = {
   'wrong answers, %': { times: 1.2, plus: 5 },
   'failed calls, %': { times: 1.2, plus: 3 },
@@ -42,8 +42,11 @@ export interface Measure {
   readonly caller?: Caller;
 }
 
+/** Stands for an answer that never comes. It is far above a call's timeout, but finite, so that means exist. */
+const neverMs = 60_000;
+
 const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0);
-const mean = (values: readonly number[]): number => sum(values) / Math.max(1, values.length);
+export const mean = (values: readonly number[]): number => sum(values) / Math.max(1, values.length);
 const percent = (calls: readonly Call[], is: (call: Call) => boolean): number =>
   mean(calls.map((call) => (is(call) ? 100 : 0)));
 
@@ -62,19 +65,19 @@ function ofCalls(caller: Caller, calls: readonly Call[]): Measure[] {
   const shares = [...new Set(right.map(({ server }) => server))].map((name) =>
     percent(right, ({ server }) => server === name),
   );
-  const orWorst = (value: number): number => (right.length === 0 ? Infinity : value);
+  const orWorst = (value: number, worst: number): number => (right.length === 0 ? worst : value);
   const wantsNear = !['default', 'round-robin'].includes(caller.strategy);
   const measures: Measure[] = [
     { name: 'wrong answers, %', value: percent(calls, ({ result }) => result === 'wrong') },
     { name: 'failed calls, %', value: percent(calls, ({ result }) => result === 'failed') },
-    { name: 'share of the busiest instance, %', value: orWorst(Math.max(...shares)) },
+    { name: 'share of the busiest instance, %', value: orWorst(Math.max(...shares), 100) },
     {
       name: 'calls that leave the zone, %',
       value: percent(calls, (one) => wantsNear && one.isFar),
     },
     {
       name: 'mean time to the first byte, ms',
-      value: orWorst(mean(right.map((one) => one.firstByteMs))),
+      value: orWorst(mean(right.map((one) => one.firstByteMs)), neverMs),
     },
   ];
   return measures.map((measure) => ({ ...measure, caller }));

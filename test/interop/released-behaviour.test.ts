@@ -5,50 +5,16 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { Build, describeRegression, regressions, worseWith } from '../comparison/compare.ts';
+import { Build } from '../comparison/build.ts';
+import { describeRegression, regressions, worseWith } from '../comparison/compare.ts';
+import { harmed } from '../comparison/harmed.ts';
 import { programs } from '../comparison/programs.ts';
-import type { Caller, Program } from '../comparison/programs.ts';
+import type { Program } from '../comparison/programs.ts';
 import { settings } from '../support/counterexample.ts';
 import { releases } from '../support/peer-records.ts';
 import { present, releaseOf } from '../support/releases.ts';
 
 fc.configureGlobal(settings);
-
-const caller: Caller = { client: 'http', strategy: 'default', requests: 'short' };
-const plain: Program = {
-  seed: 1,
-  instances: 3,
-  otherZoneMs: 0,
-  hasStandbys: false,
-  check: 'function',
-  workMs: 20,
-  callers: [caller],
-  oldEvents: 9,
-  emits: 'when-ready',
-  fault: 'none',
-};
-
-/** Programs that 0.6.0 made worse, by the measure that shows it. */
-const harmed = Object.entries<Program>({
-  'wrong answers, %': { ...plain, fault: 'answers-wrongly-at-once' },
-  'calls that leave the zone, %': {
-    ...plain,
-    otherZoneMs: 80,
-    callers: [{ ...caller, strategy: 'least-rtt', requests: 'long-polls' }],
-  },
-  'mean time to the first byte, ms': {
-    ...plain,
-    fault: 'begins-late',
-    callers: [{ ...caller, requests: 'streams' }],
-  },
-  'time until the instance is gone, ms': {
-    ...plain,
-    fault: 'hangs',
-    instances: 2,
-    hasStandbys: true,
-  },
-  'events with several times': { ...plain, emits: 'at-once' },
-});
 
 const builds = new Map<string, Build>();
 afterAll(() => Promise.all([...builds.values()].map((build) => build.close())));

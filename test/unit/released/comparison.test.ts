@@ -1,0 +1,112 @@
+/** The comparison with the releases tells regressions from chance. Here, the builds' figures are drawn numbers. */
+
+import { describe, expect, it } from 'vitest';
+
+import { Dice } from '../../../stress/support/random.ts';
+import { regressions } from '../../comparison/compare.ts';
+import type { Player } from '../../comparison/compare.ts';
+import { plain } from '../../comparison/harmed.ts';
+import { measuresOf } from '../../comparison/measures.ts';
+import type { Measure } from '../../comparison/measures.ts';
+
+type Draw = (dice: Dice) => number;
+type Name = Measure['name'];
+
+const [share, failed] = ['share of the busiest instance, %', 'failed calls, %'] as const;
+const sometimes =
+  (chance: number, value: number): Draw =>
+  (dice) =>
+    dice.next() < chance ? value : 0;
+
+const playerOf = (name: Name, valueAt: (seed: number) => number): Player => ({
+  version: '1.0.0',
+  play: async ({ seed, callers }) =>
+    callers.map((caller) => ({ name, caller, value: valueAt(seed) })),
+});
+
+/** Compares 500 programs. Of those that are flagged, returns the share that fails, and the mean number of replays. */
+async function judge(name: Name, earlier: Draw, later: Draw) {
+  const dice = new Dice(1);
+  let [flagged, replays, failures] = [0, 0, 0];
+  const before = playerOf(name, () => earlier(dice));
+  const after = playerOf(name, (seed) => {
+    if (seed === plain.seed + 1) flagged += 1;
+    if (seed !== plain.seed) replays += 1;
+    return later(dice);
+  });
+  for (let count = 0; count < 500; count++)
+    failures += (await regressions(plain, before, after)).length;
+  return { failing: failures / flagged, replays: replays / flagged };
+}
+
+/** Compares one program, whose figure is 0 on the earlier build. Its own seed is 1. */
+async function compare(name: Name, valueAt: (seed: number) => number, program = plain) {
+  let replays = -1;
+  const before = playerOf(name, () => {
+    replays += 1;
+    return 0;
+  });
+  const found = await regressions(program, before, playerOf(name, valueAt));
+  return { means: found.map(({ value }) => value), replays };
+}
+
+describe('a flagged program', () => {
+  it.each<[string, Name, Draw]>([
+    ['is spread widely', share, (dice) => dice.between(30, 100)],
+    ['has two far-apart values', failed, sometimes(0.5, 80)],
+    ['has rare outliers', failed, sometimes(0.1, 100)],
+    ['has no tolerance', 'lost events', sometimes(0.3, 1)],
+  ])('passes on equal builds if its figure %s', async (_, name, draw) => {
+    const { failing, replays } = await judge(name, draw, draw);
+    expect(failing).toBe(0);
+    expect(replays).toBeLessThan(21);
+  });
+
+  it.each<[Name, number, number]>([
+    ['lost events', 1, 0],
+    [failed, 6, 0],
+    [failed, 20, 10],
+  ])(
+    'fails in nine cases of ten if half of the seeds raise "%s" by %d, beside noise of %d',
+    async (name, rise, noise) => {
+      const earlier: Draw = (dice) => dice.between(0, noise);
+      const later: Draw = (dice) => earlier(dice) + sometimes(0.5, rise)(dice);
+      expect((await judge(name, earlier, later)).failing).toBeGreaterThan(0.9);
+    },
+  );
+
+  it.each([
+    ['passes after 5 equal replays', { first: 4, others: 0, means: [], replays: 5 }],
+    ['needs 20 replays after a large rise', { first: 100, others: 0, means: [], replays: 20 }],
+    ['passes if the mean rises only a little', { first: 4, others: 1, means: [], replays: 60 }],
+    ['fails if 20 replays are all worse', { first: 100, others: 4, means: [4], replays: 20 }],
+  ])('%s', async (_, { first, others, ...result }) => {
+    expect(await compare(failed, (seed) => (seed === 1 ? first : others))).toEqual(result);
+  });
+
+  it('fails if the first five replays happen to hide a large regression', async () => {
+    const { means } = await compare(failed, (seed) => (seed === 1 || seed > 6 ? 40 : 0));
+    expect(means).toEqual([30]);
+  });
+
+  it('fails if its figure is not a number', async () => {
+    expect((await compare(failed, () => Number.NaN)).means).toEqual([Number.NaN]);
+  });
+
+  it('passes if a trade covers the means', async () => {
+    const program = { ...plain, instances: 4, otherZoneMs: 150 };
+    const name = 'mean time to the first byte, ms';
+    expect(await compare(name, (seed) => (seed === 1 ? 200 : 100), program)).toEqual({
+      means: [],
+      replays: 20,
+    });
+  });
+});
+
+it('a caller without a right answer has finite figures, so that they have a mean', () => {
+  const outcome = { calls: [[]], goneAfterMs: 0, emitted: [], events: [], bytes: 0 };
+  expect(measuresOf(plain, outcome).filter(({ value }) => value !== 0)).toMatchObject([
+    { name: share, value: 100 },
+    { name: 'mean time to the first byte, ms', value: 60_000 },
+  ]);
+});
