@@ -1,7 +1,7 @@
 /**
  * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--all`, it runs all tests. `--long` also
- * draws as many cases for the properties as CI does. Names of projects as arguments run only those. The last line is
- * the sum, `N passed, N failed`.
+ * draws as many cases for the properties as CI does. Names of projects as arguments run only those, and
+ * `--stage=<name>` runs only that stage. The last line is the sum, `N passed, N failed`.
  */
 
 import { spawn } from 'node:child_process';
@@ -19,6 +19,7 @@ import { createInterface } from 'node:readline';
 import { guaranteesOf, summaryOf } from './guarantees.mjs';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
+import { stages } from './test-stages.mjs';
 
 const isLong = process.argv.includes('--long');
 const isAll = isLong || process.argv.includes('--all');
@@ -35,16 +36,6 @@ const runs = {
   'released-sim': ifAll('released-sim'),
   released: ifAll('released'),
 };
-/** Stages run one after the other, so that no test with a real deadline waits for one that only computes. */
-const stages = [
-  ['cpu'],
-  ['released-sim'],
-  // `interop` mostly waits for the timers of other programs.
-  ['io', 'interop'],
-  // Beside a heavy test, a process can wait seconds for a core or the disk.
-  ['heavy'],
-  ['released'],
-];
 const projects = Object.values(runs).flat();
 /** The projects of `test/released/vitest.config.ts` that these names stand for. */
 const released = { released: 'integration-*', 'released-sim': 'sim-*' };
@@ -61,16 +52,24 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   });
 }
 
-const named = process.argv.slice(2).filter((name) => name !== '--long' && name !== '--all');
+const flagOf = (stage) => `--stage=${stage}`;
+const flags = ['--long', '--all', ...Object.keys(stages).map(flagOf)];
+const named = process.argv.slice(2).filter((name) => !flags.includes(name));
+const namedStages = Object.keys(stages).filter((stage) => process.argv.includes(flagOf(stage)));
+const isInStage = (name) =>
+  namedStages.length === 0 ||
+  namedStages.some((stage) => stages[stage].some((run) => runs[run].includes(name)));
 const isOnlyProperties = named.join() === 'property';
 const isNamed = (name) =>
   named.includes(name) || named.includes(name.replace(/-(?:io|cpu|heavy)$/, ''));
-const wanted = projects.filter((name) => named.length === 0 || isNamed(name));
+const wanted = projects.filter((name) => isInStage(name) && (named.length === 0 || isNamed(name)));
 const wantedIn = (run) => runs[run].filter((name) => wanted.includes(name));
 const unknown = named.filter((name) => !projects.includes(name));
 
-if (unknown.length > 0) {
-  console.error(`No such project: ${unknown.join(', ')}. There are ${projects.join(', ')}.`);
+if (unknown.length > 0 || wanted.length === 0) {
+  const fault =
+    unknown.length > 0 ? `No such project: ${unknown.join(', ')}` : 'No test is selected';
+  console.error(`${fault}. There are ${[...projects, ...flags].join(', ')}.`);
   finish([{ name: 'arguments', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 } else if (setUp()) {
   finish(await runStages());
@@ -94,7 +93,7 @@ function setUp() {
 
 async function runStages() {
   const results = [];
-  for (const stage of stages) {
+  for (const stage of Object.values(stages)) {
     const names = stage.filter((name) => wantedIn(name).length > 0);
     const started = names.map((name, at) => runOne(name, { isShownAtEnd: at > 0 }));
     results.push(...(await Promise.all(started)));

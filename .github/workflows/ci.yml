@@ -14,13 +14,14 @@ concurrency:
 
 jobs:
   test:
-    name: Node.js ${{ matrix.node }}
+    name: ${{ matrix.stage }} on Node.js ${{ matrix.node }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         node: [20, 24]
+        stage: [checks, cpu, released-sim, io, heavy, released]
     # The tests get their servers from Debian, and need privileges to create network namespaces.
     container:
       image: node:${{ matrix.node }}-bookworm
@@ -33,7 +34,14 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.stage }}
+      - if: ${{ !cancelled() && matrix.stage != 'checks' }}
+        uses: actions/upload-artifact@v7
+        with:
+          name: times-${{ matrix.stage }}-node-${{ matrix.node }}
+          path: .cache/test/times.tsv
+          include-hidden-files: true
+          overwrite: true
 
   laptop:
     name: npm test on ${{ matrix.os }}
