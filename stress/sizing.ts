@@ -3,7 +3,6 @@
  * swarm.
  */
 
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
 import { pause } from '../bench/harness/pause.ts';
@@ -14,7 +13,7 @@ import { parseChoice } from '../src/node/options/option-values.ts';
 import { profiles } from '../src/node/options/profiles.ts';
 import { idleCost } from '../src/node/observing/sizing.ts';
 import type { ClusterSize, IdleCost } from '../src/node/observing/sizing.ts';
-import { Child } from '../test/support/child.ts';
+import { OrderedChild } from '../test/support/ordered-child.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
 const program = fileURLToPath(new URL('support/resting-member.mjs', import.meta.url));
@@ -65,12 +64,12 @@ export default stressScenario({
 });
 
 async function ofCluster(members: number, profile: string, seconds: number): Promise<Measured> {
-  const children: Child[] = [];
+  const children: OrderedChild[] = [];
   const seeds: string[] = [];
   try {
     for (let index = 0; index < members; index += 1) {
       const args = [program, `server-${index}`, profile, ...seeds.slice(0, 1)];
-      const child = new Child({ command: process.execPath, args, ipc: true });
+      const child = new OrderedChild({ args });
       children.push(child);
       seeds.push((await numbersOf(child)).address);
     }
@@ -104,16 +103,13 @@ async function ofSwarm(members: number, servicesEach: number): Promise<Measured>
   }
 }
 
-async function bytesSentBy(children: readonly Child[]): Promise<number> {
+async function bytesSentBy(children: readonly OrderedChild[]): Promise<number> {
   const numbers = await Promise.all(children.map(numbersOf));
   if (numbers.some(({ instances }) => instances !== children.length))
     throw new Error('the cluster is not at rest');
   return sum(numbers.map(({ bytesSent }) => bytesSent));
 }
 
-async function numbersOf(child: Child): Promise<MemberNumbers> {
-  child.process.send('numbers');
-  const answer = await Promise.race([once(child.process, 'message'), child.ended]);
-  if (answer === undefined) throw new Error(`a member ended\n${child.text()}`);
-  return answer[0] as MemberNumbers;
+function numbersOf(child: OrderedChild): Promise<MemberNumbers> {
+  return child.order('numbers');
 }

@@ -6,7 +6,7 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { OrderedChild } from '../../test/support/ordered-child.ts';
 import { pause } from '../harness/pause.ts';
 import { isRunnable, threadCpuMs } from '../harness/usage.ts';
 import { Fleet } from './fleet.ts';
@@ -71,15 +71,11 @@ export class Scene implements AsyncDisposable {
     await this.ask('observe', address);
   }
 
-  async ask<Name extends keyof Requests>(
+  ask<Name extends keyof Requests>(
     name: Name,
     ...args: Parameters<Requests[Name]>
   ): Promise<Awaited<ReturnType<Requests[Name]>>> {
-    const child = this.#child;
-    child.process.send([name, ...args]);
-    const answer = await Promise.race([once(child.process, 'message'), child.ended]);
-    if (answer === undefined) throw new Error(`the process ended\n${child.text()}`);
-    return (answer[0] as { readonly value: never }).value;
+    return this.#child.order(name, ...args);
   }
 
   /** Lets the check of one instance fail, or pass again. Resolves when the process knows of it. */
@@ -115,7 +111,7 @@ export class Scene implements AsyncDisposable {
   }
 }
 
-function startSubject(): Child {
+function startSubject(): OrderedChild {
   const args = ['--expose-gc', '--import', loader, program];
-  return new Child({ command: process.execPath, args, ipc: true });
+  return new OrderedChild({ args });
 }

@@ -12,6 +12,7 @@ import { watchStalls } from '../harness/usage.ts';
 import { followers } from './followers.ts';
 import { readers } from './readers.ts';
 import type { Reader } from './readers.ts';
+import { takeOrders } from '../../test/support/take-orders.mjs';
 
 /** The other members' instances, and the members that have left or failed. */
 export interface Census {
@@ -74,6 +75,4 @@ const requests = {
 
 export type Requests = typeof requests;
 
-process.on('message', ([name, argument]: [keyof Requests, never]) => {
-  void Promise.resolve(requests[name](argument)).then((value) => process.send?.({ value }));
-});
+takeOrders(requests);

@@ -4,6 +4,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { takeOrders } from '../../test/support/take-orders.mjs';
 
 const node = await createNode({ name: 'real', bind: '127.0.0.1:0', logger: false });
 const registry = await createRegistry(node, { limits: { catalogueBytesMax: 2 ** 28 } });
@@ -37,7 +38,7 @@ const requests = {
   resolveUs: () => microseconds(() => registry.resolve('service-0')),
 };
 
-process.on('message', async (name) => process.send({ value: await requests[name]() }));
+takeOrders(requests);
 
 function microseconds(call) {
   const calls = 20_000;

@@ -1,12 +1,11 @@
 /** One real process among members that are there by name only, and what happens to those members. */
 
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { capabilityKey, capabilityOf } from '../../src/catalogue/capability.ts';
 import type { OwnerDelta } from '../../src/model/catalogue-message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../src/wire/service-record.ts';
-import { Child } from '../../test/support/child.ts';
+import { OrderedChild } from '../../test/support/ordered-child.ts';
 import { recordOf } from '../../test/support/service-record.ts';
 import { until } from '../harness/pause.ts';
 import { crowdName, sendOnStream, startCrowd } from '../rpc/crowd.ts';
@@ -19,7 +18,7 @@ const serviceNames = 40;
 const ownersPerStream = 500;
 
 export class Swarm implements AsyncDisposable {
-  readonly #child = new Child({ command: process.execPath, args: [program], ipc: true });
+  readonly #child = new OrderedChild({ args: [program] });
   readonly #crowd: Crowd;
   readonly #others: number;
   #address = '';
@@ -44,12 +43,8 @@ export class Swarm implements AsyncDisposable {
   }
 
   /** Sends one of the requests of `swarm-process.mjs`. */
-  async ask<T = number>(request: string): Promise<T> {
-    const child = this.#child;
-    child.process.send(request);
-    const answer = await Promise.race([once(child.process, 'message'), child.ended]);
-    if (answer === undefined) throw new Error(`the process ended\n${child.text()}`);
-    return (answer[0] as { readonly value: T }).value;
+  ask<T = number>(request: string): Promise<T> {
+    return this.#child.order(request);
   }
 
   async join(): Promise<void> {

@@ -3,7 +3,6 @@
  * JSON. `stress/hostile.mjs` starts it, and the tests use it with smaller sizes.
  */
 
-import { fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,48 +17,24 @@ import {
   securityOf,
 } from './hostile-bytes.mjs';
 
+await import('../../bench/load-typescript.mjs');
+const { OrderedChild } = await import('../../test/support/ordered-child.ts');
+
 const size = JSON.parse(process.argv[2]);
 const key = Buffer.alloc(32, 1).toString('base64');
 const names = ['m-0', 'm-1', 'm-2'];
 const settleMs = 60_000;
 const lookEveryMs = 100;
 
-class Actor {
-  #waiting = new Map();
-  #serial = 0;
-
+class Actor extends OrderedChild {
   constructor(file, args) {
-    const path = fileURLToPath(new URL(file, import.meta.url));
-    this.process = fork(path, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-    this.process.on('message', ({ id, value, error }) => {
-      const { resolve, reject } = this.#waiting.get(id);
-      this.#waiting.delete(id);
-      if (error === undefined) resolve(value);
-      else reject(new Error(error));
-    });
-    this.process.on('exit', () => {
-      for (const { reject } of this.#waiting.values()) reject(new Error(`${file} ended`));
-    });
-    this.ready = this.#answer(0);
-  }
-
-  async order(order, value) {
-    this.#serial += 1;
-    const answer = this.#answer(this.#serial);
-    this.process.send({ id: this.#serial, order, value });
-    return answer;
+    super({ args: [fileURLToPath(new URL(file, import.meta.url)), ...args] });
   }
 
   /** The peak memory of the process, in MiB. */
   get peakMb() {
     const status = readFileSync(`/proc/${this.process.pid}/status`, 'utf8');
     return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024);
-  }
-
-  #answer(id) {
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-    });
   }
 }
 
@@ -80,7 +55,7 @@ class Arena {
         JSON.stringify(options),
         arena.members[0]?.address ?? '',
       ]);
-      member.address = await member.ready;
+      member.address = await member.order('address');
       arena.members.push(member);
     }
     const [, port] = arena.members[0].address.split(':');

@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { endless, ping } from './hostile-bytes.mjs';
 import { mutant, randomOf, recordedPackets } from '../../test/support/junk.mjs';
+import { takeOrders } from '../../test/support/take-orders.mjs';
 
 const [portText] = process.argv.slice(2);
 const at = { host: '127.0.0.1', port: Number(portText) };
@@ -107,15 +108,7 @@ const orders = {
   },
 };
 
-process.on('message', async ({ id, order, value }) => {
-  try {
-    process.send({ id, value: await orders[order](value) });
-  } catch (error) {
-    process.send({ id, error: String(error) });
-  }
-});
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0, value: '' });
+takeOrders(orders);
 
 function send(bytes) {
   return new Promise((resolve) => {

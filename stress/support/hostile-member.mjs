@@ -1,6 +1,7 @@
 /** A member in the arena of `stress/hostile.mjs`. It reports its view and its counters over IPC. */
 
 import { createNode } from '../../dist/index.js';
+import { takeOrders } from '../../test/support/take-orders.mjs';
 
 const [options, join] = process.argv.slice(2);
 const node = await createNode({ ...JSON.parse(options), logger: false });
@@ -11,6 +12,7 @@ node.member$.subscribe(({ kind, members }) => {
 if (join) await node.join([join]);
 
 const orders = {
+  address: () => `${node.address.ip}:${node.address.port}`,
   async look() {
     const alive = [...node.members.values()].filter(({ status }) => status === 'alive');
     const { drops, wireDrops, ...stats } = await node.stats();
@@ -20,12 +22,4 @@ const orders = {
   join: (address) => node.join([address]),
 };
 
-process.on('message', async ({ id, order, value }) => {
-  try {
-    process.send({ id, value: await orders[order](value) });
-  } catch (error) {
-    process.send({ id, error: String(error) });
-  }
-});
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0, value: `${node.address.ip}:${node.address.port}` });
+takeOrders(orders);

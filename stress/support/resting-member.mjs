@@ -1,7 +1,8 @@
-/** A member that offers one service and does nothing else. It answers each message with its numbers. */
+/** A member that offers one service and does nothing else. It reports its numbers over IPC. */
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { takeOrders } from '../../test/support/take-orders.mjs';
 
 const [name, profile, ...seeds] = process.argv.slice(2);
 const tags = { role: 'web', dc: 'east' };
@@ -10,11 +11,10 @@ const registry = await createRegistry(node);
 await registry.register('web', { port: 80 });
 if (seeds.length > 0) await node.join(seeds);
 
-process.on('message', async () => {
-  const { bytesSent } = await node.stats();
-  process.send({
-    address: formatAddress(node.address),
-    bytesSent,
-    instances: registry.resolve('web').length,
-  });
+takeOrders({
+  async numbers() {
+    const { bytesSent } = await node.stats();
+    const instances = registry.resolve('web').length;
+    return { address: formatAddress(node.address), bytesSent, instances };
+  },
 });

@@ -1,7 +1,10 @@
 // Opens connections in its own network namespace, and hands them to its parent.
 import { connect } from 'node:net';
+import { takeOrders } from './take-orders.mjs';
 
-process.on('message', ({ id, ip, port }) => {
-  const socket = connect({ host: ip, port }, () => process.send({ id }, socket));
-  socket.on('error', ({ message }) => process.send({ id, failure: message }));
+takeOrders({
+  dial: (host, port) =>
+    new Promise((resolve, reject) => {
+      const socket = connect({ host, port }, () => resolve(socket)).on('error', reject);
+    }),
 });

@@ -6,40 +6,28 @@ import { fileURLToPath } from 'node:url';
 
 import { Agent } from 'undici';
 
-import { Child } from './child.ts';
+import { OrderedChild } from './ordered-child.ts';
 import type { NamespaceHost } from './namespaces.ts';
 
-interface Dialled {
-  readonly id: number;
-  readonly failure?: string;
-}
-
 export class Dialler implements AsyncDisposable {
-  readonly #child: Child;
-  readonly #waiting = new Map<number, (result: Socket | Error) => void>();
+  readonly #child: OrderedChild;
   readonly #agents: Agent[] = [];
-  #lastId = 0;
 
   constructor({ prefix }: NamespaceHost) {
     const args = [fileURLToPath(new URL('dialler-process.mjs', import.meta.url))];
-    this.#child = new Child({ command: process.execPath, args, prefix, ipc: true });
-    this.#child.process.on('message', ({ id, failure }: Dialled, socket?: Socket) => {
-      this.#waiting.get(id)?.(socket ?? new Error(failure));
-      this.#waiting.delete(id);
-    });
+    this.#child = new OrderedChild({ args, prefix });
   }
 
   /** A dispatcher for undici. With `ca`, it speaks TLS. */
   dispatcher(ca?: string): Agent {
     const agent = new Agent({
       bodyTimeout: 0,
-      connect: ({ hostname: ip, port }, done) => {
-        const id = (this.#lastId += 1);
-        this.#waiting.set(id, (socket) => {
-          if (socket instanceof Error) done(socket, null);
-          else done(null, ca === undefined ? socket : connectTls({ socket, host: ip, ca }));
-        });
-        this.#child.process.send({ id, ip, port: Number(port) });
+      connect: ({ hostname: ip, port }, connected) => {
+        this.#child.order<Socket>('dial', ip, Number(port)).then(
+          (socket) =>
+            connected(null, ca === undefined ? socket : connectTls({ socket, host: ip, ca })),
+          (error: Error) => connected(error, null),
+        );
       },
     });
     this.#agents.push(agent);

@@ -3,8 +3,9 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { writeHeapSnapshot } from 'node:v8';
-import { FolkmootError, createNode } from 'folkmoot';
+import { createNode } from 'folkmoot';
 import { metricsText } from 'folkmoot/metrics';
+import { takeOrders } from './take-orders.mjs';
 
 /** A smaller one is no jump. */
 const jumpMsMin = 1_000;
@@ -104,20 +105,7 @@ const orders = {
   },
 };
 
-process.on('message', async ({ id, order, name, args }) => {
-  try {
-    process.send({ id, ok: true, value: await orders[order](nodes.get(name), ...args) });
-  } catch (error) {
-    process.send({
-      id,
-      ok: false,
-      error: FolkmootError.is(error) ? error.toRecord() : String(error),
-    });
-  }
-});
-
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0, ok: true });
+takeOrders({ run: (order, name, ...args) => orders[order](nodes.get(name), ...args) });
 
 function told({ kind, members, at, cause }) {
   return { kind, at, names: members.map(({ name }) => name), cause };

@@ -7,7 +7,7 @@ import type { Cause } from '../../src/model/fact.ts';
 import type { Member } from '../../src/model/member.ts';
 import type { CloseReason, JoinResult, NodeStats } from '../../src/node/api.ts';
 import type { NodeOptions } from '../../src/node/options/options.ts';
-import { Child } from './child.ts';
+import { OrderedChild, RemoteError } from './ordered-child.ts';
 import { freePort } from './ports.ts';
 import { makeFolder } from './temporary-folder.ts';
 import type { Observer, View } from './view.ts';
@@ -27,16 +27,6 @@ export interface HostedNodeOptions extends Omit<NodeOptions, 'logger' | 'bind'> 
   readonly ip?: string;
   /** Default: a free one. */
   readonly port?: number;
-}
-
-/** What a node rejected with, as it was told over IPC. */
-class RemoteError extends Error {
-  readonly record: ErrorRecord | undefined;
-
-  constructor(error: ErrorRecord | string) {
-    super(typeof error === 'string' ? error : `${error.code}: ${error.message}`);
-    this.record = typeof error === 'string' ? undefined : error;
-  }
 }
 
 /** The error that `promise` rejects with, as its code and details. */
@@ -84,26 +74,12 @@ const program = fileURLToPath(new URL('folkmoot-host-process.mjs', import.meta.u
 const killer = fileURLToPath(new URL('worker-killer.cjs', import.meta.url));
 const clockSetter = new URL('clock-setter.mjs', import.meta.url).href;
 
-/** Orders that may wait for their answer at once. */
-const ordersMax = 1_000;
-
 export class FolkmootHost implements AsyncDisposable {
-  readonly #child: Child;
-  readonly #waiting = new Map<number, (answer: Answer) => void>();
-  #serial = 0;
+  readonly #child: OrderedChild;
 
   constructor({ prefix = [], hasOwnClock = false }: HostOptions) {
     const args = ['--require', killer, ...(hasOwnClock ? ['--import', clockSetter] : []), program];
-    this.#child = new Child({ command: process.execPath, args, prefix, ipc: true });
-    this.#child.process.on('message', (answer: Answer) => {
-      this.#waiting.get(answer.id)?.(answer);
-      this.#waiting.delete(answer.id);
-    });
-    void this.#child.ended.then(() => {
-      const error = `the process ended\n${this.output}`;
-      for (const [id, answer] of this.#waiting) answer({ id, ok: false, error });
-      this.#waiting.clear();
-    });
+    this.#child = new OrderedChild({ args, prefix });
   }
 
   /** What the process wrote: nothing, if all is well. */
@@ -116,12 +92,7 @@ export class FolkmootHost implements AsyncDisposable {
   }
 
   async ready(): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      this.#waiting.set(0, ({ ok }) => {
-        if (ok) resolve();
-        else reject(new Error(`the host process did not start\n${this.output}`));
-      });
-    });
+    await this.#child.ready;
   }
 
   async createNode(options: HostedNodeOptions): Promise<HostedNode> {
@@ -175,32 +146,13 @@ export class FolkmootHost implements AsyncDisposable {
   }
 
   order(order: string, name: string, ...args: readonly unknown[]): Promise<unknown> {
-    if (this.#waiting.size >= ordersMax) throw new Error('too many orders at once');
-    this.#serial += 1;
-    const id = this.#serial;
-    const answered = new Promise<unknown>((resolve, reject) => {
-      this.#waiting.set(id, (answer) => {
-        if (answer.ok) resolve(answer.value);
-        else reject(new RemoteError(answer.error));
-      });
-      this.#child.process.send({ id, order, name, args }, (error) => {
-        if (error === null || !this.#waiting.delete(id)) return;
-        reject(new RemoteError(`${error.message}\n${this.output}`));
-      });
-    });
-    // A test that ends early leaves answers that nobody hears any more; who waits hears them still.
-    answered.catch(() => undefined);
-    return answered;
+    return this.#child.order('run', order, name, ...args);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill();
   }
 }
-
-type Answer =
-  | { readonly id: number; readonly ok: true; readonly value: unknown }
-  | { readonly id: number; readonly ok: false; readonly error: ErrorRecord | string };
 
 export class HostedNode implements Observer, AsyncDisposable {
   readonly host: FolkmootHost;

@@ -1,6 +1,6 @@
 /**
- * Sends junk to one address, on orders over IPC: `{ id, kind: 'packets' | 'streams', count }`. A process
- * of its own, so that it can run in the network namespace of its target, which junk cannot leave.
+ * Sends junk to one address, on orders over IPC. It is a process of its own, so that it can run in the network
+ * namespace of its target, which junk cannot leave.
  */
 
 import { createSocket } from 'node:dgram';
@@ -9,6 +9,7 @@ import { connect } from 'node:net';
 import { sealPacket } from '../../build/wire/packet.js';
 import { Keyring } from '../../build/wire/keyring.js';
 import { mutant, randomOf, recordedPackets, recordedStreams } from './junk.mjs';
+import { takeOrders } from './take-orders.mjs';
 
 const [ip, portText, seedText, key] = process.argv.slice(2);
 const port = Number(portText);
@@ -26,13 +27,7 @@ const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
 // Replies go to whom a packet names; a refused packet of this process is not an error here.
 socket.on('error', () => undefined);
 
-process.on('message', async ({ id, kind, count }) => {
-  if (kind === 'packets') await sendPackets(count);
-  else await sendStreams(count);
-  process.send({ id });
-});
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0 });
+takeOrders({ packets: sendPackets, streams: sendStreams });
 
 async function sendPackets(count) {
   const sent = Array.from({ length: count }, () => {

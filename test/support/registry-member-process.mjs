@@ -1,7 +1,8 @@
 /** The process that `registry-member.ts` starts: one Folkmoot node, with a registry once told, on orders over IPC. */
 
-import { FolkmootError, createNode } from 'folkmoot';
+import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { takeOrders } from './take-orders.mjs';
 
 /** Failures that are written down. */
 const failuresMax = 1_000;
@@ -44,20 +45,7 @@ const orders = {
   stats: () => registry.stats(),
 };
 
-process.on('message', async ({ id, order, args }) => {
-  try {
-    process.send({ id, ok: true, value: await orders[order](...args) });
-  } catch (error) {
-    process.send({
-      id,
-      ok: false,
-      error: FolkmootError.is(error) ? `${error.code}: ${error.message}` : String(error),
-    });
-  }
-});
-
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0, ok: true });
+takeOrders(orders);
 
 function known() {
   return [...registry.services.keys()]

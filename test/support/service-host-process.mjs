@@ -1,7 +1,8 @@
 /** The process that `service-host.ts` starts: one Folkmoot node with its registry, on orders over IPC. */
 
-import { FolkmootError, createNode } from 'folkmoot';
+import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
+import { takeOrders } from './take-orders.mjs';
 
 /** Change-sets and log lines kept. */
 const notesMax = 20_000;
@@ -129,16 +130,7 @@ async function toggle(slot, counts, serial) {
   }
 }
 
-process.on('message', async ({ id, order, args }) => {
-  try {
-    process.send({ id, ok: true, value: await orders[order](...args) });
-  } catch (error) {
-    const text = FolkmootError.is(error) ? `${error.code}: ${error.message}` : String(error?.stack);
-    process.send({ id, ok: false, error: text });
-  }
-});
-process.on('disconnect', () => process.exit(0));
-process.send({ id: 0, ok: true });
+takeOrders(orders);
 
 function nameOf({ node: owner, id, status, nodeStatus }) {
   return { node: owner, id, status, nodeStatus };

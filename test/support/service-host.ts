@@ -14,7 +14,7 @@ import type {
   WatchOptions,
 } from '../../src/registry/api.ts';
 import type { RegistryOptions } from '../../src/registry/options/registry-options.ts';
-import { Child } from './child.ts';
+import { OrderedChild } from './ordered-child.ts';
 import { freePort } from './ports.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -43,15 +43,8 @@ export interface ChurnResult {
   readonly ms: number;
 }
 
-type Answer =
-  | { readonly id: number; readonly ok: true; readonly value: unknown }
-  | { readonly id: number; readonly ok: false; readonly error: string };
-
 const program = fileURLToPath(new URL('service-host-process.mjs', import.meta.url));
 const killer = fileURLToPath(new URL('worker-killer.cjs', import.meta.url));
-
-/** Orders that may wait for their answer at once. */
-const ordersMax = 1_000;
 
 export interface RegistryHostOptions extends RegistryOptions {
   /** Where to gossip. Default: a free port. One that comes back has its address again. */
@@ -100,26 +93,11 @@ async function joinWhenItAnswers(host: RegistryHost, other: RegistryHost): Promi
 
 export class RegistryHost implements AsyncDisposable {
   readonly name: string;
-  readonly #child: Child;
-  readonly #waiting = new Map<number, (answer: Answer) => void>();
-  readonly #ready: Promise<unknown>;
+  readonly #child = new OrderedChild({ args: ['--require', killer, program] });
   #address = '';
-  #serial = 0;
 
   constructor(name: string) {
     this.name = name;
-    const args = ['--require', killer, program];
-    this.#child = new Child({ command: process.execPath, args, ipc: true });
-    this.#ready = this.#answerTo(0);
-    this.#child.process.on('message', (answer: Answer) => {
-      this.#waiting.get(answer.id)?.(answer);
-      this.#waiting.delete(answer.id);
-    });
-    void this.#child.ended.then(() => {
-      const error = `${name}: the process ended\n${this.#child.text()}`;
-      for (const [id, answer] of this.#waiting) answer({ id, ok: false, error });
-      this.#waiting.clear();
-    });
   }
 
   get address(): string {
@@ -127,99 +105,96 @@ export class RegistryHost implements AsyncDisposable {
   }
 
   async create(bind: string, options: RegistryOptions): Promise<void> {
-    await this.#ready;
-    this.#address = (await this.#order('create', { name: this.name, bind }, options)) as string;
+    await this.#child.ready;
+    this.#address = await this.#child.order('create', { name: this.name, bind }, options);
   }
 
   async join(...others: readonly RegistryHost[]): Promise<void> {
     const addresses = others.map(({ address }) => address);
-    await this.#order('join', addresses);
+    await this.#child.order('join', addresses);
   }
 
   async leave(): Promise<void> {
-    await this.#order('leave');
+    await this.#child.order('leave');
   }
 
-  async statuses(): Promise<Readonly<Record<string, string>>> {
-    return (await this.#order('statuses')) as Record<string, string>;
+  statuses(): Promise<Readonly<Record<string, string>>> {
+    return this.#child.order('statuses');
   }
 
   /** How often its thread died and was started again. */
-  async restarts(): Promise<number> {
-    return (await this.#order('restarts')) as number;
+  restarts(): Promise<number> {
+    return this.#child.order('restarts');
   }
 
   async register(input: ServiceInput): Promise<void> {
-    await this.#order('register', input);
+    await this.#child.order('register', input);
   }
 
   /** Reports these results, one after the other, to a TTL check. */
   async report(id: string, check: string, statuses: readonly CheckStatus[]): Promise<void> {
-    await this.#order('report', id, check, statuses);
+    await this.#child.order('report', id, check, statuses);
   }
 
   async update(id: string, change: ServiceChange): Promise<void> {
-    await this.#order('update', id, change);
+    await this.#child.order('update', id, change);
   }
 
   async deregister(id: string): Promise<void> {
-    await this.#order('deregister', id);
+    await this.#child.order('deregister', id);
   }
 
   async drain(options: DrainOptions): Promise<void> {
-    await this.#order('drain', options);
+    await this.#child.order('drain', options);
   }
 
-  async resolve(
-    service: string,
-    options: ResolveOptions = {},
-  ): Promise<readonly ServiceInstance[]> {
-    return (await this.#order('resolve', service, options)) as ServiceInstance[];
+  resolve(service: string, options: ResolveOptions = {}): Promise<readonly ServiceInstance[]> {
+    return this.#child.order('resolve', service, options);
   }
 
-  async outputs(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<readonly CheckOutput[]> {
-    return (await this.#order('outputs', instance)) as CheckOutput[];
+  outputs(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<readonly CheckOutput[]> {
+    return this.#child.order('outputs', instance);
   }
 
-  async stats(): Promise<RegistryStats> {
-    return (await this.#order('stats')) as RegistryStats;
+  stats(): Promise<RegistryStats> {
+    return this.#child.order('stats');
   }
 
   async watch(service: string, options: WatchOptions = {}): Promise<void> {
-    await this.#order('watch', service, options);
+    await this.#child.order('watch', service, options);
   }
 
-  async freeze(): Promise<Freeze> {
-    return (await this.#order('freeze')) as Freeze;
+  freeze(): Promise<Freeze> {
+    return this.#child.order('freeze');
   }
 
   /** What `watch` told since. */
-  async watched(service: string): Promise<readonly HeardChange[]> {
-    return (await this.#order('watched', service)) as HeardChange[];
+  watched(service: string): Promise<readonly HeardChange[]> {
+    return this.#child.order('watched', service);
   }
 
   /** Everything that is known, a line for each instance, sorted. */
-  async catalogue(): Promise<readonly string[]> {
-    return (await this.#order('catalogue')) as string[];
+  catalogue(): Promise<readonly string[]> {
+    return this.#child.order('catalogue');
   }
 
   /** What it offers itself, in the same lines. */
-  async own(): Promise<readonly string[]> {
-    return (await this.#order('own')) as string[];
+  own(): Promise<readonly string[]> {
+    return this.#child.order('own');
   }
 
-  async churn(perSecond: number, ms: number): Promise<ChurnResult> {
-    return (await this.#order('churn', perSecond, ms)) as ChurnResult;
+  churn(perSecond: number, ms: number): Promise<ChurnResult> {
+    return this.#child.order('churn', perSecond, ms);
   }
 
   /** Blocks the main thread in one go. Resolves when it runs again. */
   async block(ms: number): Promise<void> {
-    await this.#order('block', ms);
+    await this.#child.order('block', ms);
   }
 
   /** Makes every worker thread of the process end itself, from inside. */
   async killWorkers(how: 'exit' | 'throw'): Promise<void> {
-    await this.#order('killWorkers', how);
+    await this.#child.order('killWorkers', how);
   }
 
   /** Lets the whole process stand still until what is returned is called. */
@@ -235,30 +210,5 @@ export class RegistryHost implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.kill();
-  }
-
-  #order(order: string, ...args: readonly unknown[]): Promise<unknown> {
-    if (this.#waiting.size >= ordersMax) throw new Error('too many orders at once');
-    this.#serial += 1;
-    const id = this.#serial;
-    const answered = this.#answerTo(id);
-    this.#child.process.send({ id, order, args }, (error) => {
-      if (error === null) return;
-      this.#waiting.get(id)?.({ id, ok: false, error: `${this.name}: ${error.message}` });
-      this.#waiting.delete(id);
-    });
-    return answered;
-  }
-
-  #answerTo(id: number): Promise<unknown> {
-    const answered = new Promise<unknown>((resolve, reject) => {
-      this.#waiting.set(id, (answer) => {
-        if (answer.ok) resolve(answer.value);
-        else reject(new Error(`${this.name}: ${answer.error}`));
-      });
-    });
-    // A test that ends early leaves answers that nobody hears any more; who waits hears them still.
-    answered.catch(() => undefined);
-    return answered;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A server or a caller of the service `web`, with the build of Folkmoot in a given folder. Its parent
- * controls it by IPC: see `calling/fleet.ts`.
+ * controls it by IPC: see `fleet.ts`.
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { callerOf } from './callers.mjs';
 import { gossipPort } from './destinations.mjs';
 import { serve } from './servers.mjs';
+import { takeOrders } from '../../../test/support/take-orders.mjs';
 
 const { root, role, ip, seed, servers } = JSON.parse(process.argv[2]);
 const { resolve } = createRequire(join(root, 'package.json'));
@@ -47,10 +48,7 @@ if (role !== 'member') {
   }
 }
 
-process.on('message', async ({ id, command, argument }) => {
-  process.send({ id, result: await commands[command](argument) });
-});
-process.send({ id: 0 });
+takeOrders(commands);
 
 /** Milliseconds of a clock that all processes of the machine share. */
 function now() {

@@ -1,7 +1,7 @@
 /** Five servers and a caller for each client. Each is a process with a node, on a host of its own. Needs root. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../../test/support/child.ts';
+import { OrderedChild } from '../../../test/support/ordered-child.ts';
 import { Crew } from '../../../test/support/crew.ts';
 import { createNetwork } from '../../../test/support/namespaces.ts';
 import type { NamespaceHost, Network } from '../../../test/support/namespaces.ts';
@@ -61,12 +61,9 @@ export async function withFleet<Result>(
       servers: serverCount,
     };
     const args = [program, JSON.stringify(plan)];
-    const child = crew.add(
-      new Child({ command: process.execPath, args, prefix: host.prefix, ipc: true }),
-    );
-    const started = new FleetProcess(child, host);
-    await started.ready;
-    return started;
+    const child = crew.add(new OrderedChild({ args, prefix: host.prefix }));
+    await child.ready;
+    return { child, host, ask: child.order.bind(child) };
   };
   try {
     const all = await Promise.all(roles.map(start));
@@ -93,35 +90,10 @@ export function askAll<Result>(
   return Promise.all(all.map((one) => one.ask<Result>(command, argument)));
 }
 
-export class FleetProcess {
-  readonly child: Child;
+export interface FleetProcess {
+  readonly child: OrderedChild;
   /** The name of its node is the IP address of the host. */
   readonly host: NamespaceHost;
-  readonly ready: Promise<void>;
-  readonly #waiting = new Map<number, (result: unknown) => void>();
-  #lastId = 0;
-
-  constructor(child: Child, host: NamespaceHost) {
-    this.child = child;
-    this.host = host;
-    this.ready = this.#reply(0);
-    child.process.on('message', ({ id, result }: { id: number; result: unknown }) => {
-      this.#waiting.get(id)?.(result);
-      this.#waiting.delete(id);
-    });
-  }
-
   /** Runs a command of `calling-process.mjs`. */
-  ask<Result = void>(command: string, argument?: unknown): Promise<Result> {
-    this.#lastId += 1;
-    this.child.process.send({ id: this.#lastId, command, argument });
-    return this.#reply(this.#lastId);
-  }
-
-  #reply<Result>(id: number): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, resolve as (result: unknown) => void);
-      void this.child.ended.then(() => reject(new Error(`a process ended: ${this.child.text()}`)));
-    });
-  }
+  readonly ask: OrderedChild['order'];
 }

@@ -10,7 +10,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
 import { errorMessage } from '../../../src/model/error-message.ts';
-import { Child } from '../../support/child.ts';
+import { OrderedChild } from '../../support/ordered-child.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -27,33 +27,18 @@ const profile = { ...profiles.lan, suspicionMult: 60 };
 
 const newKey = (): string => randomBytes(16).toString('base64');
 
-interface Message {
-  readonly id?: number;
-  readonly value?: unknown;
-  readonly error?: string;
-  readonly view?: View;
-}
-
 class SharingProcess {
-  readonly child = new Child({ command: process.execPath, args: [script], ipc: true });
+  readonly child = new OrderedChild({ args: [script] });
   /** Whether it has the node's state. */
   hasStarted = false;
   /** The checker ends it, so that nothing it says counts any more. */
   isEnding = false;
-  #lastId = 0;
 
+  /** A call that the end of the process cuts off never settles, because its outcome is unknown. */
   ask(command: 'start' | 'call' | 'stop', argument?: object): Promise<unknown> {
-    const id = (this.#lastId += 1);
-    const { process: target } = this.child;
-    return new Promise((resolve, reject) => {
-      const take = (message: Message): void => {
-        if (message.id !== id) return;
-        target.off('message', take);
-        if (message.error === undefined) resolve(message.value);
-        else reject(new Error(message.error));
-      };
-      target.on('message', take);
-      target.send({ id, command, argument }, () => undefined);
+    return this.child.order(command, argument).catch((error: unknown) => {
+      if (!this.child.hasEnded) throw error;
+      return new Promise(() => undefined);
     });
   }
 }
@@ -224,7 +209,7 @@ class SharedStage implements Stage {
     const fail = (text: string): void => {
       if (!one.isEnding) witness.violated(`${name} ${text}`);
     };
-    one.child.process.on('message', ({ view }: Message) => {
+    one.child.process.on('message', ({ view }: { readonly view?: View }) => {
       if (view !== undefined && !one.isEnding) witness.shown(name, view);
     });
     void one.child.ended.then(() => fail(`has ended by itself (${one.child.ending})`));

@@ -4,6 +4,7 @@ import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
 import { followView, ownerOf } from '../program.mjs';
+import { takeOrders } from '../../support/take-orders.mjs';
 
 let node;
 let owner;
@@ -20,9 +21,4 @@ const commands = {
   stop: () => node.stop(),
 };
 
-process.on('message', ({ id, command, argument }) => {
-  commands[command](argument).then(
-    (value) => process.send({ id, value }),
-    (error) => process.send({ id, error: error.message }),
-  );
-});
+takeOrders(commands);

@@ -6,7 +6,7 @@ import type { NodeOptions } from 'folkmoot';
 
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../../src/checks/registrar-protocol.ts';
-import { Child } from '../../support/child.ts';
+import { OrderedChild } from '../../support/ordered-child.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { quick } from './embedded.ts';
 
@@ -26,24 +26,17 @@ export interface ProgramEvent {
   readonly told?: number;
 }
 
-type Message =
-  ProgramEvent | { readonly id: number; readonly value?: unknown; readonly error?: string };
-
 const killer = fileURLToPath(new URL('../../support/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('registry-plumbing-program.mjs', import.meta.url));
 
-export class PlumbedProgram extends Child {
+export class PlumbedProgram extends OrderedChild {
   readonly events: ProgramEvent[] = [];
-  readonly #answers = new Map<number, Extract<Message, { readonly id: number }>>();
-  #orders = 0;
 
   constructor() {
     const args = ['--require', killer, program];
-    super({ command: process.execPath, args, ipc: true });
-    this.process.on('message', (message) => {
-      const told = message as Message; // Of the test's own program.
-      if ('event' in told) this.events.push(told);
-      else this.#answers.set(told.id, told);
+    super({ args });
+    this.process.on('message', (message: ProgramEvent | { readonly id: number }) => {
+      if ('event' in message) this.events.push(message);
     });
   }
 
@@ -57,32 +50,32 @@ export class PlumbedProgram extends Child {
       logger: false,
       limits,
     };
-    return this.#order('start', { options, join, start });
+    return this.order('start', { options, join, start });
   }
 
   put(
     services: readonly { readonly id: string; readonly body: Uint8Array | null }[],
   ): Promise<unknown> {
-    return this.#order('put', { services });
+    return this.order('put', { services });
   }
 
-  async registrar(request: RegistrarRequest): Promise<RegistrarReply> {
-    return (await this.#order('registrar', { request })) as RegistrarReply;
+  registrar(request: RegistrarRequest): Promise<RegistrarReply> {
+    return this.order('registrar', { request });
   }
 
-  async deltas(): Promise<readonly ToldDelta[]> {
-    return (await this.#order('deltas')) as readonly ToldDelta[];
+  deltas(): Promise<readonly ToldDelta[]> {
+    return this.order('deltas');
   }
 
   /** Blocks the main thread of the program; resolves when it is blocked. */
   async block(ms: number): Promise<void> {
-    this.process.send({ id: 0, order: 'block', ms });
+    void this.order('block', { ms });
     await this.event('blocking');
   }
 
   /** Ends the thread of the engine, and waits until there is another. */
   async killThread(how: 'exit' | 'throw'): Promise<void> {
-    await this.#order('kill', { how });
+    await this.order('kill', { how });
     await this.event('restored');
   }
 
@@ -91,17 +84,5 @@ export class PlumbedProgram extends Child {
       describe: `the program says "${kind}", and not only:\n${this.text()}`,
       everyMs: 10,
     });
-  }
-
-  async #order(order: string, rest: object = {}): Promise<unknown> {
-    this.#orders += 1;
-    const id = this.#orders;
-    this.process.send({ id, order, ...rest });
-    const answer = await waitFor(() => this.#answers.get(id), {
-      describe: `the program answers "${order}"; it wrote:\n${this.text()}`,
-      everyMs: 10,
-    });
-    if (answer.error !== undefined) throw new Error(answer.error);
-    return answer.value;
   }
 }

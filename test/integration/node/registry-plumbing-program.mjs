@@ -5,6 +5,7 @@
 
 import { createNode, formatAddress } from '../../../build/index.js';
 import { internalsOf } from '../../../build/node/internals.js';
+import { takeOrders } from '../../support/take-orders.mjs';
 
 const deltas = [];
 let inner;
@@ -49,11 +50,4 @@ const orders = {
   },
 };
 
-process.on('message', async ({ id, order, ...rest }) => {
-  try {
-    process.send({ id, value: await orders[order](rest) });
-  } catch (error) {
-    process.send({ id, error: String(error) });
-  }
-});
-process.on('disconnect', () => process.exit());
+takeOrders(orders);
