@@ -3,7 +3,7 @@
 import zlib from 'node:zlib';
 
 /** Node.js 21, 22.0 and 22.1 lack `zlib.crc32`. The trailer of gzip begins with the same checksum (RFC 1952). */
-function crc32ByGzip(bytes: Uint8Array): number {
+export function crc32ByGzip(bytes: Uint8Array): number {
   const stored = zlib.gzipSync(bytes, { level: 0, memLevel: 1, windowBits: 9 });
   return stored.readUInt32LE(stored.length - 8);
 }

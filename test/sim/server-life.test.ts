@@ -109,6 +109,7 @@ describe('a search for a free port', () => {
       predecessor.close();
       await once(server.listen(80), 'listening');
       await registry.serve('web', server, { id: 'web-443', port: 443 });
+      await sleep(1_000);
       expect(idsIn(registry)).toEqual(['admin-80', 'web-443', 'web-80', 'web-801-2']);
     }));
 });
