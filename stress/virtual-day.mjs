@@ -27,14 +27,15 @@ export default {
   options: { hours: 24, nodes: 100, services: 0, seed: 1 },
   async run({ hours, nodes, services, seed }) {
     const registry = services > 0;
-    // The checks and the shared wire keep past states of services, which would look like growth.
+    // The checks keep past states of services, which would look like growth.
     const checks = registry ? 'none' : 'sampled';
     const sim = createSimulation({
       seed,
       nodes,
       registry,
       checks,
-      bytes: registry,
+      // Otherwise the simulator caches messages, and that cache is still filling after a day.
+      bytes: true,
       trace: 'off',
       eventsKept: 100,
     });
