@@ -34,7 +34,7 @@ import type {
 } from './api.ts';
 import { withConsulTags } from './options/consul-option.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
-import { MemberFollowers } from './follow-members.ts';
+import { MemberFollowers } from './member-followers.ts';
 import { FirstJoin } from './messaging/first-join.ts';
 import { Inbox } from './messaging/inbox.ts';
 import { internals } from './internals.ts';

@@ -7,7 +7,7 @@ import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import { Departures } from '../../../src/clients/liveness/departures.ts';
 import { Router } from '../../../src/clients/routing/router.ts';
 import { partitionsMetaKey } from '../../../src/model/partitions-meta.ts';
-import { MemberFollowers } from '../../../src/node/follow-members.ts';
+import { MemberFollowers } from '../../../src/node/member-followers.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import { decodeClaim, encodeClaim } from '../../../src/registry/partitions/claim.ts';
