@@ -47,6 +47,8 @@ class ScriptHandlers implements EventHandlers {
   /** The number of events dropped since the queue was last empty. */
   #dropped = 0;
   #isClosed = false;
+  /** Resolves when the latest script has started. While a script waits for its pipes, the next could overtake it. */
+  #lastStarted: Promise<void> = Promise.resolve();
 
   constructor(options: EventHandlersOptions, limits: HandlerLimits) {
     this.#options = options;
@@ -149,6 +151,7 @@ class ScriptHandlers implements EventHandlers {
     const { handlerSlowMs } = this.#limits;
     const running = new RunningScript({
       script,
+      turn: this.#lastStarted,
       environment: scriptEnvironment(event, self(), environment),
       input: scriptInput(event),
       timeoutMs,
@@ -161,6 +164,7 @@ class ScriptHandlers implements EventHandlers {
       },
     });
     this.#running.set(running, job);
+    this.#lastStarted = running.started;
     // `ended` never rejects.
     void running.ended.then((result) => {
       this.#running.delete(running);

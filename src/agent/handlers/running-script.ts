@@ -5,6 +5,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
 
+import { Deferred } from '../../model/deferred.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { isWindows, killGroup, ownGroup } from '../../system/process-group.ts';
 import type { HandlerLimits } from './handler-limits.ts';
@@ -13,6 +14,8 @@ import { offerPipes, wrapperScript } from './script-pipes.ts';
 
 export interface ScriptRun {
   readonly script: string;
+  /** The script starts when this promise has resolved. Default: at once. */
+  readonly turn?: Promise<void>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly input: Uint8Array;
   /** Maximum run time of the script, or 0 for no limit. */
@@ -36,7 +39,8 @@ export class RunningScript {
   readonly ended: Promise<ScriptResult>;
   readonly #run: ScriptRun;
   readonly #output: OutputTail;
-  readonly #startedAt = performance.now();
+  readonly #started = new Deferred();
+  #startedAt = performance.now();
   readonly #timers = new Set<NodeJS.Timeout>();
   #process: ChildProcessWithoutNullStreams | undefined;
   #pipes: readonly Socket[] = [];
@@ -50,16 +54,26 @@ export class RunningScript {
     this.ended = new Promise((resolve) => {
       this.#settle = resolve;
     });
-    try {
-      this.#start();
-    } catch (error) {
-      // `spawn` throws if the environment contains a NUL or is too large for the system.
-      this.#end(errorMessage(error));
-    }
+    const start = (): void => {
+      try {
+        this.#start();
+      } catch (error) {
+        // `spawn` throws if the environment contains a NUL or is too large for the system.
+        this.#end(errorMessage(error));
+      }
+    };
+    if (run.turn === undefined) start();
+    else void run.turn.then(start); // Never rejects.
+  }
+
+  /** Resolves when the wrapper has become the script, or has failed to. Never rejects. */
+  get started(): Promise<void> {
+    return this.#started.promise;
   }
 
   /** Ends the script and its child processes: SIGTERM to the process group, then SIGKILL. */
   kill(): void {
+    if (this.#process === undefined) return this.#end('the agent stopped before it started');
     const { handlerKillMs, handlerDrainMs } = this.#run.limits;
     this.#signalGroup('SIGTERM');
     this.#after(handlerKillMs, () => {
@@ -77,6 +91,8 @@ export class RunningScript {
   }
 
   #start(): void {
+    if (this.#settle === undefined) return;
+    this.#startedAt = performance.now();
     const { script, environment, timeoutMs, limits, slow } = this.#run;
     const options = { ...ownGroup, env: environment };
     // On Windows, `shell` runs the script with `cmd /C`, as Serf does.
@@ -92,7 +108,10 @@ export class RunningScript {
     this.#process = child;
     this.#connect(child.stdin, [child.stdout, child.stderr]);
     let outputClosed: Promise<unknown> = Promise.resolve();
-    if (!isWindows) {
+    if (isWindows) {
+      this.#started.resolve();
+    } else {
+      child.stdio[3]?.once('close', () => this.#started.resolve());
       offerPipes(child, (input, output) => {
         this.#pipes = [input, output];
         this.#connect(input, [output]);
@@ -119,6 +138,7 @@ export class RunningScript {
   }
 
   #end(failure: string | undefined): void {
+    this.#started.resolve();
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
     for (const stream of [...(this.#process?.stdio ?? []), ...this.#pipes]) {
