@@ -1,6 +1,7 @@
 /** Records the look-ups and dials of one source of seeds, for `stats()` and the log. */
 
 import { formatAddress } from '../../model/address.ts';
+import { FailureTexts } from '../../model/failure-texts.ts';
 import { withRemedy } from '../joining/address-resolver.ts';
 import type { Resolution, ResolvedTarget } from '../joining/address-resolver.ts';
 import type { FailedAddress, SeedStats } from '../api.ts';
@@ -41,6 +42,7 @@ export class SeedRecord {
   /** The number of entries in `#failures` for each reason. The reasons are read after each of thousands of dials. */
   readonly #byReason = new Map<Reason, number>();
   #logged: string | undefined;
+  readonly #texts = new FailureTexts();
 
   constructor(source: string, log: NodeLogger) {
     this.#source = source;
@@ -146,9 +148,10 @@ export class SeedRecord {
     const { source, error, addressCount } = this.stats;
     const addresses = [...this.#found].sort().slice(0, seedsShownMax);
     const skipped = this.#unknown.map(({ address, text }) => `${address}: ${text}`);
-    const answer = JSON.stringify([error, addressCount, addresses, skipped]);
-    if (answer === this.#logged) return;
+    const answer = JSON.stringify([error === undefined, addressCount, addresses]);
+    if (answer !== this.#logged) this.#texts.reset();
     this.#logged = answer;
+    if (!this.#texts.shouldLog(JSON.stringify([error, skipped]))) return;
     if (error !== undefined) {
       this.#log.warn({ source, reason: error }, 'a source of seeds failed; it is asked again');
     } else {
