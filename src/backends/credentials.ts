@@ -4,8 +4,11 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckTls } from '../checks/check-spec.ts';
 import { reasonOf } from '../model/check-result.ts';
+import { Deferred } from '../model/deferred.ts';
+import { FailureTexts } from '../model/failure-texts.ts';
 import { optionError } from '../model/option-error.ts';
 import { parseTls } from '../registry/options/tls-input.ts';
+import { answerTimeout } from '../system/answer-timeout.ts';
 import { within } from '../system/within.ts';
 import { parseLogin, parseToken } from './access-options.ts';
 import type { Login } from './access-options.ts';
@@ -51,7 +54,7 @@ export class CredentialSource {
   #latest: Credentials;
   #readAt = performance.now();
   #reading: Promise<void> | undefined;
-  #failure = '';
+  readonly #failures = new FailureTexts();
 
   private constructor(sources: Sources, settings: Settings, first: Credentials) {
     this.#sources = sources;
@@ -96,12 +99,11 @@ export class CredentialSource {
     try {
       const next = await read(this.#sources, connectTimeoutMs);
       if (!isDeepStrictEqual(next, this.#latest)) this.#latest = next;
-      this.#failure = '';
+      this.#failures.reset();
     } catch (error) {
       const reason = reasonOf(error);
-      if (reason !== this.#failure)
+      if (this.#failures.shouldLog(reason))
         log.warn({ reason }, 'the credentials cannot be renewed, so the last ones stay in use');
-      this.#failure = reason;
     }
     this.#readAt = performance.now();
     this.#reading = undefined;
@@ -120,13 +122,16 @@ async function read(sources: Sources, timeoutMs: number): Promise<Credentials> {
 
 async function valueOf(option: string, source: unknown, timeoutMs: number): Promise<unknown> {
   if (typeof source !== 'function') return source;
+  const late = new Deferred();
+  const cancelTimeout = answerTimeout(timeoutMs, late.resolve);
   let value: unknown;
-  const call = async (): Promise<void> => {
-    value = await (source as () => unknown)();
-  };
-  await within(timeoutMs, call()).catch((error: unknown) => {
+  try {
+    value = await Promise.race([(source as () => unknown)(), late.promise]);
+  } catch (error) {
     throw optionError(option, source, `It has failed: ${reasonOf(error)}`);
-  });
+  } finally {
+    cancelTimeout();
+  }
   // A missing result must not turn TLS or the login off.
   if (value === undefined)
     throw optionError(option, source, `It has returned no value within ${timeoutMs} ms.`);

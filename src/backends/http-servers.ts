@@ -7,6 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { tlsOptions } from '../checks/tls-options.ts';
 import { backOffMs } from '../model/back-off.ts';
+import { answerTimeout } from '../system/answer-timeout.ts';
 import { RetryAfter } from '../system/retry-after.ts';
 import type { RequestListener } from './backend.ts';
 import { RateLimitError } from './connection-error.ts';
@@ -121,18 +122,18 @@ export class HttpServers {
     const end = (): void => void response.destroy(signal.reason as Error);
     signal.addEventListener('abort', end);
     this.#streams.add(response);
-    const timer = setTimeout(() => {
+    const cancelTimeout = answerTimeout(this.#timeoutMsOf(request), () => {
       response.destroy(new Error('a stream sends no data: a proxy may be buffering it'));
-    }, this.#timeoutMsOf(request));
+    });
     try {
       signal.throwIfAborted();
       if ((response.statusCode ?? 0) >= 300) throw refused(await readAnswer(response));
       for await (const line of linesOf(response)) {
-        clearTimeout(timer);
+        cancelTimeout();
         yield line;
       }
     } finally {
-      clearTimeout(timer);
+      cancelTimeout();
       signal.removeEventListener('abort', end);
       this.#streams.delete(response);
       response.destroy();
@@ -221,11 +222,11 @@ export class HttpServers {
     const end = (): void => ended.abort(signal.reason);
     signal.throwIfAborted();
     signal.addEventListener('abort', end);
-    const timer = setTimeout(() => {
+    const cancelTimeout = answerTimeout(timeoutMs, () => {
       // The idle connections probably hang too. Each of them would cost another timeout.
       closeIdle(this.#agentsOf(request));
       ended.abort(new Error(`${url.host} did not answer within ${timeoutMs} ms`));
-    }, timeoutMs);
+    });
     try {
       return await this.#once(url, request, ended.signal, take);
     } catch (error) {
@@ -236,7 +237,7 @@ export class HttpServers {
       if (error instanceof ReusedError) return await this.#once(url, request, ended.signal, take);
       throw error;
     } finally {
-      clearTimeout(timer);
+      cancelTimeout();
       signal.removeEventListener('abort', end);
     }
   }

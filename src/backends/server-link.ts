@@ -12,6 +12,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { Random } from '../model/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/check-result.ts';
+import { answerTimeout } from '../system/answer-timeout.ts';
 import type { Backend, Sink } from './backend.ts';
 import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
@@ -74,14 +75,18 @@ export class ServerLink {
    * answers within `timeoutMs`.
    */
   async open(own: OwnEntries, timeoutMs: number): Promise<void> {
-    const { pause, backend } = this.#options;
+    const { now, pause, backend } = this.#options;
     const late = new AbortController();
+    const after = (ms: number, run: () => void): (() => void) => {
+      pause(ms, late.signal).then(run, ignore);
+      return () => late.abort();
+    };
     try {
       await new Promise<void>((resolve, reject) => {
         this.#running = this.#run(own, resolve, reject);
-        pause(timeoutMs, late.signal).then(() => {
+        const giveUp = (): void =>
           reject(connectionError(backend.product, timeoutMs, this.#reason));
-        }, ignore);
+        answerTimeout(timeoutMs, giveUp, { now, after });
       });
     } catch (error) {
       await this.close();

@@ -5,6 +5,7 @@
 
 import { Deferred } from '../model/deferred.ts';
 import type { Clock } from '../registry/clock.ts';
+import { answerTimeout } from '../system/answer-timeout.ts';
 
 /** How long the server may answer nothing at all before callers stop waiting for it. */
 export const writeTimeoutMs = 2_000;
@@ -81,6 +82,8 @@ class IdleTimeout {
   #restart(): void {
     this.#cancel?.();
     this.#cancel =
-      this.#waiters.size === 0 ? undefined : this.#clock.after(this.#limitMs, () => this.end());
+      this.#waiters.size === 0
+        ? undefined
+        : answerTimeout(this.#limitMs, () => this.end(), this.#clock);
   }
 }

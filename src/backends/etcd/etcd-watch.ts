@@ -9,6 +9,7 @@
  */
 
 import { FolkmootError } from '../../model/error.ts';
+import { answerTimeout } from '../../system/answer-timeout.ts';
 import { cancellation } from './etcd-client.ts';
 import type { EtcdClient, WatchAnswer, WatchEvent } from './etcd-client.ts';
 import type { Range } from './etcd-keys.ts';
@@ -91,13 +92,13 @@ export class EtcdWatch {
   async #hasChanged(revision: number, signal: AbortSignal): Promise<boolean | undefined> {
     const listening = new AbortController();
     const end = (): void => listening.abort();
-    let timer: NodeJS.Timeout | undefined;
+    let cancelTimeout: (() => void) | undefined;
     let hasChanged = false;
     signal.addEventListener('abort', end);
     try {
       for await (const { events = [], compact_revision } of this.#open(listening.signal)) {
         // Listen to the end even after a change, so that the first watch has time to report it too.
-        timer ??= setTimeout(end, listenMs);
+        cancelTimeout ??= answerTimeout(listenMs, end);
         // A compaction has discarded the answer, so assume the worst.
         hasChanged ||= compact_revision !== undefined;
         hasChanged ||= events.some(({ kv }) => Number(kv.mod_revision) <= revision);
@@ -105,7 +106,7 @@ export class EtcdWatch {
     } catch {
       // Either the time is over, or the connection has failed and the next call of `verify` asks again.
     } finally {
-      clearTimeout(timer);
+      cancelTimeout?.();
       signal.removeEventListener('abort', end);
     }
     return hasChanged || (listening.signal.aborted ? false : undefined);

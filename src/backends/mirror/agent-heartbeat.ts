@@ -7,30 +7,32 @@ import {
   exhaustMap,
   ignoreElements,
   interval,
+  Observable,
   of,
-  timeout,
-  TimeoutError,
+  raceWith,
 } from 'rxjs';
-import type { Observable } from 'rxjs';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import { answerTimeout } from '../../system/answer-timeout.ts';
 
 const beatMs = 1_000;
 const silenceMsMax = 5_000;
 
 /** Emits the reason each time that the agent does not answer. Ends a silent connection, so that `client` reconnects. */
 export function agentLosses(client: RpcClient): Observable<string> {
-  const beat$ = defer(() => client.stats()).pipe(
-    timeout(silenceMsMax),
-    ignoreElements(),
-    catchError((error: unknown) => {
-      if (!(error instanceof TimeoutError))
-        return isLostConnection(error) ? of(error.message) : EMPTY;
+  const silence$ = new Observable<string>((subscriber) =>
+    answerTimeout(silenceMsMax, () => {
       const reason = `no answer within ${silenceMsMax} ms`;
       client.hangUp(reason);
-      return of(`The agent gave ${reason}.`);
+      subscriber.next(`The agent gave ${reason}.`);
+      subscriber.complete();
     }),
+  );
+  const beat$ = defer(() => client.stats()).pipe(
+    ignoreElements(),
+    catchError((error: unknown) => (isLostConnection(error) ? of(error.message) : EMPTY)),
+    raceWith(silence$),
   );
   return interval(beatMs).pipe(exhaustMap(() => beat$));
 }

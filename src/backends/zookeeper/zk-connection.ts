@@ -4,6 +4,7 @@ import { connect as connectTcp } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
+import { answerTimeout } from '../../system/answer-timeout.ts';
 import type { Login } from '../access-options.ts';
 import { requestTimeoutMsOf } from '../server-options.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
@@ -94,7 +95,7 @@ export class ZkConnection {
   #fail: (reason: Error) => void = ignore;
   #session: ZkSession | undefined;
   #xid = 0;
-  #silence: NodeJS.Timeout | undefined;
+  #cancelTimeout: () => void = ignore;
   #welcome: ((reader: JuteReader) => void) | undefined;
   /** Called with the path of each watched znode that has changed. */
   changed: (path: string) => void = ignore;
@@ -127,9 +128,9 @@ export class ZkConnection {
     const connection = new ZkConnection(socket);
     const stop = (): void => connection.end(signal.reason as Error);
     signal.addEventListener('abort', stop);
-    const timer = setTimeout(() => {
+    const cancelTimeout = answerTimeout(waitMs, () => {
       connection.end(new Error(`${host}:${port} did not answer within ${waitMs} ms`));
-    }, waitMs);
+    });
     try {
       signal.throwIfAborted();
       const isOpen = await connection.#begin(session, timeoutMs);
@@ -143,7 +144,7 @@ export class ZkConnection {
       connection.end(error as Error);
       throw error;
     } finally {
-      clearTimeout(timer);
+      cancelTimeout();
       signal.removeEventListener('abort', stop);
     }
   }
@@ -179,7 +180,7 @@ export class ZkConnection {
   }
 
   end(reason: Error): void {
-    clearTimeout(this.#silence);
+    this.#cancelTimeout();
     this.#fail(reason);
     this.#socket.destroy();
     for (const { reject } of this.#pending.splice(0)) reject(reason);
@@ -225,12 +226,12 @@ export class ZkConnection {
 
   /** Closes the connection if a reply is pending and the server stays silent for too long. */
   #expect(): void {
-    clearTimeout(this.#silence);
+    this.#cancelTimeout();
     if (this.#pending.length === 0) return;
     const waitMs = requestTimeoutMsOf(this.session.timeoutMs);
-    this.#silence = setTimeout(() => {
+    this.#cancelTimeout = answerTimeout(waitMs, () => {
       this.end(new Error(`no answer within ${waitMs} ms`));
-    }, waitMs);
+    });
   }
 
   #take(part: Buffer): void {

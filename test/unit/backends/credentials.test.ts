@@ -67,3 +67,12 @@ it.each([
     await expect(open({ token })).rejects.toThrow(message);
   },
 );
+
+it('a backend warns less and less often while the credentials function fails with changing texts', async () => {
+  let calls = 0;
+  const token = () =>
+    (calls += 1) === 1 ? 'first' : Promise.reject(new Error(`request ${calls}`));
+  const { source, warnings } = await open({ token });
+  for (let at = 0; at < 100; at += 1) await source.hasReplaced(source.latest);
+  expect([calls, warnings.length]).toEqual([101, 7]);
+});

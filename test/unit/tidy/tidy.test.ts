@@ -100,7 +100,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   observer: ['system', 'model', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
   backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
   consul: ['model', 'checks', 'node', 'registry', 'backends'],
-  etcd: ['model', 'checks', 'node', 'registry', 'backends'],
+  etcd: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
   zookeeper: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
   mirror: [
     'system',

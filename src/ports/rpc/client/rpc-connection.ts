@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { errorMessage } from '../../../model/error-message.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { abortable } from '../../../node/abort.ts';
+import { answerTimeout } from '../../../system/answer-timeout.ts';
 import type { ValueShape } from '../../../wire/shape.ts';
 import { rpcLimits } from '../limits.ts';
 import { decodeValue, encodeValues, valueOf } from '../messages.ts';
@@ -49,7 +50,7 @@ export interface StreamListener<T> {
 /** A request that has no response yet. It is kept even after its timeout, because the response may still arrive. */
 interface Waiting {
   readonly call: Call<unknown>;
-  readonly timer: NodeJS.Timeout;
+  cancelTimeout(this: void): void;
   resolve(this: void, body: unknown): void;
   reject(this: void, error: FolkmootError): void;
 }
@@ -115,9 +116,9 @@ export class RpcConnection {
     const { address, timeoutMs, authKey } = options;
     const controller = new AbortController();
     const either = AbortSignal.any([signal, controller.signal]);
-    const timer = setTimeout(() => {
+    const cancelTimeout = answerTimeout(timeoutMs, () => {
       controller.abort(connectionError(address, `no answer within ${timeoutMs} ms`));
-    }, timeoutMs);
+    });
     let connection: RpcConnection | undefined;
     try {
       connection = new RpcConnection(options, await dial(address, either));
@@ -127,7 +128,7 @@ export class RpcConnection {
       connection?.close();
       throw error;
     } finally {
-      clearTimeout(timer);
+      cancelTimeout();
     }
   }
 
@@ -185,12 +186,12 @@ export class RpcConnection {
     }
     return new Promise((resolve, reject) => {
       const { responseTimeoutMs: timeoutMs } = this.#options;
-      const timer = setTimeout(() => {
+      const cancelTimeout = answerTimeout(timeoutMs, () => {
         // Keep the request in `#waiting`, so that a late response is still recognised and its body is skipped.
         const text = `The agent did not answer ${call.command} within ${timeoutMs} ms. It may still carry it out. Raise responseTimeoutMs to wait longer.`;
         reject(new FolkmootError('ERR_TIMEOUT', text, { timeoutMs, command: call.command }));
-      }, timeoutMs);
-      this.#waiting.set(seq, { call, timer, resolve, reject });
+      });
+      this.#waiting.set(seq, { call, cancelTimeout, resolve, reject });
       const header = encodeValues(valueOf(requestHeader, { Command: call.command, Seq: seq }));
       this.#socket.cork();
       this.#socket.write(header);
@@ -246,9 +247,9 @@ export class RpcConnection {
   #settle(seq: number, error: string, body: unknown): void {
     const waiting = this.#waiting.get(seq);
     if (waiting === undefined) return;
-    const { call, timer, resolve, reject } = waiting;
+    const { call, cancelTimeout, resolve, reject } = waiting;
     this.#waiting.delete(seq);
-    clearTimeout(timer);
+    cancelTimeout();
     if (error === '') resolve(body);
     else reject(new FolkmootError('ERR_RPC', error, { command: call.command, error, body }));
   }
@@ -272,8 +273,8 @@ export class RpcConnection {
     // and the loop below rejects that request.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
-    for (const { timer, reject } of this.#waiting.values()) {
-      clearTimeout(timer);
+    for (const { cancelTimeout, reject } of this.#waiting.values()) {
+      cancelTimeout();
       reject(error);
     }
     this.#waiting.clear();
