@@ -17,6 +17,7 @@ import { supervisionMachine } from '../../machines/supervision-machine.ts';
 import type { SupervisionOptions, SupervisionState } from '../../machines/supervision-machine.ts';
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { answerTimeout } from '../../system/answer-timeout.ts';
 import { CatalogueOpening } from './catalogue-opening.ts';
 import type { Launch, EngineInstance, Loss } from '../engine-instance.ts';
 import { LifetimeStats } from './lifetime-stats.ts';
@@ -216,7 +217,15 @@ export class SupervisedRuntime implements Runtime {
     });
     this.#instance = instance;
     if (!this.#isReferenced) instance.unref();
-    this.#startTimer(startTimeoutMs, () => void this.#startTookTooLong(instance)); // Never rejects.
+    const giveUp = (): void => void this.#startTookTooLong(instance); // Never rejects.
+    // The main thread may stand at a breakpoint while the engine starts.
+    answerTimeout(startTimeoutMs, giveUp, {
+      now: () => performance.now(),
+      after: (ms, run) => {
+        this.#startTimer(ms, run);
+        return () => this.#stopTimer();
+      },
+    });
   }
 
   /** Returns the options for the next engine. A restarted engine keeps the port and resumes from the saved state. */
