@@ -87,6 +87,8 @@ export function isOpenToOthers(listen: Address, { writeToken }: Access): boolean
 export interface Refusal {
   readonly status: 401 | 403;
   readonly text: string;
+  /** The name in the `Host` header, if that name is the reason. */
+  readonly host?: string;
 }
 
 /** Caches the most recent `Host` header that was allowed. Most clients send the same header with every request. */
@@ -105,7 +107,7 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
-    return { status: 403, text };
+    return { status: 403, text, host: hostOf(host) };
   }
   const isRead = method === 'GET' || method === 'HEAD' || method === 'OPTIONS';
   const isOpen = readToken === '' && (isRead || writeToken === '');

@@ -18,6 +18,7 @@ import { ConsulHttpServer } from './consul-http-server.ts';
 import type { ServerSetting } from './consul-http-server.ts';
 import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
+import { refusedHostLog } from './refused-hosts.ts';
 import { hasScopeHeader } from './scope.ts';
 import { send } from './send.ts';
 
@@ -43,7 +44,7 @@ export function consulHandler(
   options: ConsulApiOptions,
   actions?: AgentActions,
 ): ConsulHandler {
-  const { openRegistry, requests } = internalsOf(node);
+  const { openRegistry, requests, log } = internalsOf(node);
   const registry = openRegistry as ServiceRegistry; // Safe cast: `createRegistry` sets `openRegistry`.
   const cluster = new ConsulCluster(node, registry, {
     datacenter: options.datacenter,
@@ -53,6 +54,7 @@ export function consulHandler(
     actions,
   });
   const ui = new UiHandler({ node, registry, datacenter: options.datacenter });
+  const logRefusedHost = refusedHostLog(log);
   const waiting = (): number => cluster.indexes.waiting;
   requests.waiting.add(waiting);
   const page = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -79,6 +81,7 @@ export function consulHandler(
     const kind = UiHandler.kindOf(request);
     // The static files of the web UI need no token. The UI asks the user for a token, and sends it with API requests.
     const refusal = refusalOf(request, kind === 'file' ? { ...options, readToken: '' } : options);
+    if (refusal?.host !== undefined) logRefusedHost(refusal.host);
     if (refusal === undefined && kind !== undefined) void page(request, response);
     else if (refusal === undefined) void handle(request, response, cluster);
     else send(text(refusal.status, refusal.text), request, response);
