@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { isLocked, lock } from './clone-lock.mjs';
 import { copyDeclarations } from './declarations.mjs';
 import { capture, root, show } from './run.mjs';
 
@@ -18,7 +19,10 @@ const lastBuilt = join(root, 'build', 'workers', 'folkmoot-thread.cjs');
 
 /** Installs the npm packages if one of the lock file is missing or of another version. */
 export function ensurePackages() {
-  if (arePackagesInstalled()) return;
+  runUnless(arePackagesInstalled, install);
+}
+
+function install() {
   console.log('Installing the npm packages …');
   // On Windows npm is a batch file, which only a shell can run.
   if (!show('npm ci --no-audit --no-fund --loglevel=error', [], { shell: true })) {
@@ -28,8 +32,22 @@ export function ensurePackages() {
 
 /** Builds the package if a source file is newer than what was built last. */
 export function ensureBuilt() {
-  if (isBuilt()) return;
-  build();
+  runUnless(isBuilt, build);
+}
+
+export function isPrepared() {
+  return arePackagesInstalled() && isBuilt();
+}
+
+function runUnless(isDone, work) {
+  if (!isLocked() && isDone()) return;
+  const unlock = lock();
+  try {
+    // Another command may have done the work while this one waited.
+    if (!isDone()) work();
+  } finally {
+    unlock();
+  }
 }
 
 /**
@@ -37,6 +55,10 @@ export function ensureBuilt() {
  * for tests that replace some of them.
  */
 export function build() {
+  runUnless(() => false, compile);
+}
+
+function compile() {
   for (const folder of ['build', 'dist'])
     rmSync(join(root, folder), { recursive: true, force: true });
   for (const command of [
@@ -101,7 +123,8 @@ function packagesOf(lockFile) {
 }
 
 function isBuilt() {
-  if (!existsSync(lastBuilt) || !existsSync(join(root, 'dist', 'index.js'))) return false;
+  const built = statSync(lastBuilt, { throwIfNoEntry: false });
+  if (built === undefined || !existsSync(join(root, 'dist', 'index.js'))) return false;
   // Folders count too, because only their time shows that a file was removed.
   const sources = ['src', 'ui'].flatMap((folder) =>
     ['', ...readdirSync(join(root, folder), { recursive: true })].map((path) =>
@@ -116,5 +139,5 @@ function isBuilt() {
     'tsconfig.json',
   ];
   const files = [...sources, ...others.map((name) => join(root, name))];
-  return files.every((file) => statSync(file).mtimeMs <= statSync(lastBuilt).mtimeMs);
+  return files.every((file) => statSync(file).mtimeMs <= built.mtimeMs);
 }
