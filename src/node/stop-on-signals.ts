@@ -10,7 +10,9 @@ import { abortable } from './abort.ts';
 import type { StopOptions } from './api.ts';
 import { parseBoolean } from '../model/parse-option.ts';
 import { stopTimeoutOf } from './stopping.ts';
-import { processSignals } from '../system/signals.ts';
+import { SignalStops } from './signal-stops.ts';
+import type { SignalStop } from './signal-stops.ts';
+import { StopTarget } from './stop-target.ts';
 import type { StopSignal } from '../system/signals.ts';
 
 /** What `stopOnSignals` can stop: a node, or a registry on any backend. */
@@ -61,13 +63,16 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
   const timeoutMs = stopTimeoutOf({ timeoutMs: options.timeoutMs });
   const exit = parseBoolean('exit', options.exit ?? true);
   const calls = ((process as { [unfinished]?: Set<unknown> })[unfinished] ??= new Set());
+  const stops = SignalStops.ofProcess();
+  // The functions below must not mention `target`, or they would keep it in memory.
+  const held = new StopTarget(target);
   let isStopping = false;
   let sharedSignal: StopSignal | undefined;
 
   const stop = async (): Promise<void> => {
     // An uncaught error would end the process with its requests unanswered, and before `cleanUp`.
     process.on('uncaughtException', onUncaught);
-    await stopAndCleanUp(target, cleanUp, timeoutMs);
+    await stopAndCleanUp(held, cleanUp, timeoutMs);
     // Node.js reports an unhandled rejection only at the end of the turn.
     await nextTurn();
     // Keep the signal handlers installed. Without them, a second signal would kill the process during its exit.
@@ -78,19 +83,27 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     }
     process.off('uncaughtException', onUncaught);
   };
-  const forget = processSignals().listen((signal, isShared) => {
-    // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
-    // not be enough, because a process that runs as PID 1 would ignore the signal.
-    if (isStopping) process.exit(128 + constants.signals[signal]);
-    isStopping = true;
-    if (isShared === true) sharedSignal = signal;
-    void stop(); // Never rejects.
-  });
-  calls.add(stop);
-  return () => {
-    forget();
+  const call: SignalStop = {
+    onSignal(signal, isShared) {
+      // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
+      // not be enough, because a process that runs as PID 1 would ignore the signal.
+      if (isStopping) process.exit(128 + constants.signals[signal]);
+      isStopping = true;
+      if (isShared) sharedSignal = signal;
+      void stop(); // Never rejects.
+    },
+    tidy() {
+      held.releaseIfEnded();
+      if (held.isCollected && cleanUp === undefined && !isStopping) undo();
+    },
+  };
+  const undo = (): void => {
+    stops.delete(call);
     calls.delete(stop);
   };
+  calls.add(stop);
+  stops.add(call);
+  return undo;
 }
 
 function cutShort(signal: StopSignal): string {

@@ -37,7 +37,8 @@ export async function metricsText(node: FolkmootNode, accept?: string): Promise<
 }
 
 /**
- * Adds the metrics of a node to a `prom-client` registry. The registry reads the metrics at each scrape.
+ * Adds the metrics of a node to a `prom-client` registry. The registry reads the metrics at each scrape. They replace
+ * the metrics of a node that has ended.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node, or if `register` is not a registry.
  * @example

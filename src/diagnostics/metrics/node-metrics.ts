@@ -26,6 +26,10 @@ export class NodeMetrics {
     void node.closed.then(() => this.#lag.stop());
   }
 
+  get hasEnded(): boolean {
+    return this.#node.state === 'shutdown';
+  }
+
   /** Returns the current values of all metrics. Concurrent calls share one result. */
   read(): Promise<readonly MetricValues[]> {
     this.#pending ??= this.#read().finally(() => {
@@ -51,7 +55,7 @@ export class NodeMetrics {
       requests,
       lag: this.#lag.read(),
     };
-    const hasEnded = this.#node.state === 'shutdown';
+    const { hasEnded } = this;
     return metrics.map(({ read, readEnded, ...metric }) => ({
       ...metric,
       // The alerts take the maximum over all nodes, so the last gauges of an ended node would hide an outage.

@@ -14,6 +14,12 @@ export interface PromRegistry {
   registerMetric(metric: never): void;
 }
 
+/** Further methods of prom-client's `Registry`. A user's own {@link PromRegistry} may lack them. */
+interface ReplacingRegistry extends PromRegistry {
+  getSingleMetric?(name: string): Partial<Collector> | undefined;
+  removeSingleMetric?(name: string): void;
+}
+
 /** The part of a metric's interface that a prom-client registry uses. */
 class Collector {
   /** The metric's name. It must be writable: in OpenMetrics mode, prom-client strips `_total` from this field. */
@@ -34,6 +40,10 @@ class Collector {
     this.type = type;
     this.#own = name;
     this.#source = source;
+  }
+
+  get hasNodeEnded(): boolean {
+    return this.#source.hasEnded;
   }
 
   async get(): Promise<object> {
@@ -60,7 +70,15 @@ class Collector {
   }
 }
 
-export function collectInto(register: PromRegistry, source: NodeMetrics, isShared: boolean): void {
+export function collectInto(
+  register: ReplacingRegistry,
+  source: NodeMetrics,
+  isShared: boolean,
+): void {
+  for (const { name } of metrics) {
+    // prom-client refuses a name twice, and its registry outlives the reloads of a development server.
+    if (register.getSingleMetric?.(name)?.hasNodeEnded) register.removeSingleMetric?.(name);
+  }
   // The cast is safe, because prom-client uses only the properties and methods that `Collector` implements.
   for (const metric of metrics)
     register.registerMetric(new Collector(metric, source, isShared) as never);

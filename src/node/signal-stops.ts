@@ -1,0 +1,47 @@
+/**
+ * The calls of `stopOnSignals` in this process. A development server makes one at each reload, so they share their signal
+ * listeners, and they do not keep an ended node in memory.
+ */
+
+import { processSignals } from '../system/signals.ts';
+import type { StopSignal } from '../system/signals.ts';
+
+export interface SignalStop {
+  onSignal(signal: StopSignal, isShared: boolean): void;
+  /** Drops what an ended target no longer needs. Called whenever another call is added. */
+  tidy(): void;
+}
+
+/** A reload can evaluate this module again, so the state is kept on `process`. */
+const key = Symbol.for('folkmoot.signalStops');
+
+export class SignalStops {
+  readonly #stops = new Set<SignalStop>();
+  #stopListening: (() => void) | undefined;
+  #isSignalled = false;
+
+  static ofProcess(): SignalStops {
+    return ((process as { [key]?: SignalStops })[key] ??= new SignalStops());
+  }
+
+  add(stop: SignalStop): void {
+    this.#stops.add(stop);
+    for (const one of this.#stops) one.tidy();
+    // Listen anew, because the host may have removed all listeners since the last call.
+    // After a signal, the listeners must stay: they recognise its echo.
+    if (this.#isSignalled) return;
+    const stopEarlier = this.#stopListening;
+    this.#stopListening = processSignals().listen((signal, isShared = false) => {
+      this.#isSignalled = true;
+      for (const one of Array.from(this.#stops)) one.onSignal(signal, isShared);
+    });
+    stopEarlier?.();
+  }
+
+  delete(stop: SignalStop): void {
+    this.#stops.delete(stop);
+    if (this.#stops.size > 0) return;
+    this.#stopListening?.();
+    this.#isSignalled = false;
+  }
+}
