@@ -1,0 +1,30 @@
+/** How the build splits the library into files. */
+
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { basename, dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+
+const staticImports = /^import (?:.* from )?"(\.[^"]+)"/gm;
+const allImports = /(?:^import (?:.* from )?|import\()"(\.[^"]+)"/gm;
+
+function filesOf(entry: string, imports: RegExp): string[] {
+  const files = new Set([createRequire(import.meta.url).resolve(entry)]);
+  for (const file of files) {
+    for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(imports))
+      files.add(join(dirname(file), path));
+  }
+  return Array.from(files, (file) => basename(file)).toSorted();
+}
+
+it('importing the main entry loads four files of the package', () => {
+  const files = ['common.js', 'index.js', 'model.js', 'node.js'];
+  expect(filesOf('folkmoot', staticImports)).toEqual(files);
+});
+
+it('only the bundle of a program that creates a node contains the worker thread', () => {
+  const others = ['consul', 'etcd', 'zookeeper', 'observer', 'rpc', 'http', 'grpc'];
+  const entries = ['folkmoot', ...others.map((name) => `folkmoot/${name}`)];
+  const withThread = entries.filter((entry) => filesOf(entry, allImports).includes('one-file.js'));
+  expect(withThread).toEqual(['folkmoot']);
+});
