@@ -93,6 +93,12 @@ const types = {} as {
 /** The default entry action for all states. This action does nothing. Users can replace it with `provide`. */
 const entered = (): void => {};
 
+/**
+ * XState gives no input to a child whose stored snapshot is missing, and does not report an error from its creation. So
+ * such a follower gets this context, and fails when it starts.
+ */
+const nameless = { member: undefined, change: undefined, isNameless: true };
+
 const configured = setup({
   types,
   actors: {
@@ -118,7 +124,7 @@ const configured = setup({
     }),
     /** Runs `onNone` only if the member does not exist. The machine starts in `none` even for an existing member. */
     enterNone: enqueueActions(({ context, enqueue }) => {
-      if (context.member === undefined) enqueue('onNone');
+      if (context.member === undefined && !('isNameless' in context)) enqueue('onNone');
     }),
   },
 });
@@ -153,7 +159,10 @@ export function followMember(node: FollowedNode, name?: string): unknown {
     .createMachine({
       id: 'member',
       initial: 'none',
-      context: ({ input }) => firstContext(node, name, input),
+      context: ({ input, self }) =>
+        name === undefined && input === undefined && self._parent !== undefined
+          ? nameless
+          : firstContext(node, name, input),
       // Releases up to 0.8.0 need this input and `restored` in a snapshot that they restore.
       invoke: [{ src: 'news', input: ({ context }) => context.member }, { src: 'restored' }],
       on: {
@@ -286,10 +295,9 @@ function newsOf(node: FollowedNode, fixedName: string | undefined) {
       self._parent?.getSnapshot().context;
     const name =
       fixedName ??
-      string("The stored snapshot lacks the member's name. Start a new follower.")(
-        'context.name',
-        context.name,
-      );
+      string(
+        "The input or the stored snapshot lacks the member's name. Start a follower with the input { name }.",
+      )('input.name', context.name);
     const report = (event: FollowedMemberEvent): void => sendBack(event);
     const member = node.members.get(name);
     if (member !== context.member) report({ type: 'found', member });

@@ -136,6 +136,21 @@ describe('a restored follower of a member', () => {
     expect(errors).toMatchObject([{ code: 'ERR_OPTION' }]);
   });
 
+  it.each([null, undefined])('gives its parent only an error if its snapshot is %s', (part) => {
+    const [view, heard] = [new MemberView(), [] as unknown[]];
+    view.apply(arrival());
+    const member = followMember(view).provide({ actions: { onNone: () => heard.push('none') } });
+    const machine = setup({ actors: { member } }).createMachine({
+      invoke: { id: 'web', src: 'member', input: { name: 'web' } },
+    });
+    const snapshot = JSON.parse(JSON.stringify(stored(createActor(machine).start())));
+    snapshot.children.web.snapshot = part;
+    const actor = createActor(machine, { snapshot });
+    actor.subscribe({ error: (error) => heard.push(error) });
+    actor.start();
+    expect(heard).toMatchObject([{ code: 'ERR_OPTION' }]);
+  });
+
   it('has typed members in every snapshot, however often it passes through JSON', () => {
     const view = new MemberView();
     view.apply(arrival());
