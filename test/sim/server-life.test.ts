@@ -98,6 +98,23 @@ describe('a search for a free port', () => {
     }),
   );
 
+  it.each<[string, (port: number) => string[]]>([
+    ['equal ids', () => ['web']],
+    ['two ids with the port', (port) => [`a-${port}`, `b-${port}`]],
+  ])('may await serve after each listen, with %s', (_, idsOf) =>
+    play(async (registry) => {
+      for (const port of [80, 81]) createServer().listen(port);
+      const server = createServer().on('error', () => undefined);
+      for (const port of [80, 81, 82]) {
+        server.listen(port);
+        for (const id of idsOf(port)) await registry.serve('web', server, { id });
+      }
+      await sleep(1_000);
+      expect(idsIn(registry)).toEqual(idsOf(82));
+      expect(readinessOf(registry).status).toBe('ready');
+    }),
+  );
+
   it('keeps the services of one name that are added between and after the attempts', () =>
     play(async (registry) => {
       const predecessor = createServer().listen(80);

@@ -23,6 +23,7 @@ export interface Closable {
 export class GracefulClose implements SharedServer {
   /** The services that still need the server to stay open. */
   readonly services = new Set<ServedService>();
+  failedPort: number | undefined;
   readonly #server: Closable;
   #closing: Promise<void> | undefined;
 
@@ -69,6 +70,7 @@ export class GracefulClose implements SharedServer {
 
   /** Called with the outcome of an attempt to listen. */
   tried(port: number | undefined, isListening: boolean): void {
+    this.failedPort = isListening ? undefined : port;
     for (const service of this.services) {
       if (service.awaitsListen) service.failedPort ??= port;
       if (isListening && service.failedPort === port) service.failedPort = undefined;

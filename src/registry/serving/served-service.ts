@@ -38,6 +38,8 @@ const retries = { firstMs: 1_000, maxMs: 30_000 };
 /** The server of a service. Other services may use the same server. */
 export interface SharedServer {
   readonly services: Set<ServedService>;
+  /** The port of the last attempt to listen, if that has failed. */
+  readonly failedPort?: number | undefined;
   /** Called when a service starts to drain. */
   draining(): void;
   /** Waits for a quiet period without requests. Stops waiting after `maxMs`, or when `deadline` is aborted. */
@@ -96,6 +98,9 @@ export class ServedService implements Served, RunningServer {
       if (this.#replaces(other)) other.#retire();
     }
     parts.server.services.add(this);
+    // The attempt may have failed while the program awaited the `serve` of another service.
+    const { failedPort } = parts.server;
+    if (this.#id.split(/\D+/).includes(`${failedPort}`)) this.failedPort = failedPort;
   }
 
   get registered(): Promise<Registration> {
@@ -238,7 +243,7 @@ export class ServedService implements Served, RunningServer {
 
   /** Whether `other` is left from a failed attempt. The name cannot tell, because two services may share it. */
   #replaces(other: ServedService): boolean {
-    if (other.#id === this.#id) return other.wasClosed;
+    if (other.#id === this.#id && other.wasClosed) return true;
     if (other.failedPort === undefined) return false;
     const [before, now] = [other.#id.split(/(\d+)/), this.#id.split(/(\d+)/)];
     return (
