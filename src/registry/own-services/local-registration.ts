@@ -13,25 +13,18 @@ import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { CheckStatus } from '../../model/service.ts';
-import { abortable, admitSignal } from '../../node/abort.ts';
-import { parseInteger } from '../../model/parse-option.ts';
+import { abortable } from '../../node/abort.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
-import type {
-  DrainOptions,
-  ServiceChange,
-  ServiceInput,
-  ServiceInstance,
-  ServiceMeta,
-} from '../api.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import type { DrainOptions, ServiceChange, ServiceInput, ServiceInstance } from '../api.ts';
 import { checkIdOf } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
 import { CheckReports, demandTtlCheck, hasTtlCheck, isGood } from './check-reports.ts';
 import type { IsWell, Returning } from './come-back.ts';
-import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
+import { modeStateOf, ownModeOf, parseDrain, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
 import type {
+  Attachment,
   CheckChanges,
   Edit,
   NamedCheck,
@@ -46,16 +39,6 @@ import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from '../options/service-options.ts';
 import type { ResolvedService } from '../options/service-options.ts';
-
-export const drainGraceMsDefault = 1_000;
-
-/** What the partitions of an instance add to its registration. */
-export interface Attachment {
-  /** Published beside the user's metadata. The user's `update` keeps it, and it is not saved for a restart. */
-  readonly meta: ServiceMeta;
-  /** Awaited by `drain`, after the drain has been broadcast. */
-  handOver(signal: AbortSignal | undefined): Promise<void>;
-}
 
 export class LocalRegistration implements Returning {
   readonly service: string;
@@ -76,7 +59,7 @@ export class LocalRegistration implements Returning {
   #isRestored = false;
   #hasEnded = false;
   readonly #calls: RegistrationCalls;
-  readonly #removed = new Deferred();
+  #removed = new Deferred();
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
   isWell: IsWell | undefined;
@@ -248,10 +231,7 @@ export class LocalRegistration implements Returning {
   }
 
   async drain(options: DrainOptions = {}): Promise<void> {
-    refuseUnknown('', options, ['graceMs', 'signal']);
-    const { graceMs = drainGraceMsDefault, signal } = options;
-    parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
-    admitSignal(signal);
+    const { graceMs, signal } = parseDrain(options);
     // `#sendMode(true)` resolves only after the new mode has been broadcast. Return that promise inside an object.
     // Otherwise `inOrder` would await the promise, and later calls would have to wait for the broadcast.
     const begun = this.#calls.inOrder(async () => {
@@ -353,6 +333,20 @@ export class LocalRegistration implements Returning {
       });
     });
     await this.#setting.changed(false);
+  }
+
+  checkpoint(): () => Promise<this> {
+    if (this.#deregistration !== undefined) return async () => this;
+    const { isDraining } = this;
+    return async () => {
+      if (!this.#setting.readmit(this)) this.#demandLive('register');
+      this.#hasEnded = false;
+      this.#deregistration = undefined;
+      this.#removed = new Deferred();
+      this.#mode = { ...this.#mode, isDraining };
+      await this.begin({});
+      return this;
+    };
   }
 
   /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */

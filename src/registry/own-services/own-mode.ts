@@ -2,8 +2,13 @@
 
 import type { ModeState } from '../../checks/check-spec.ts';
 import type { ServiceMode } from '../../model/service.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
-import { optionError } from '../../node/options/option-values.ts';
+import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { timerMsMax } from '../../model/timer.ts';
+import { admitSignal } from '../../node/abort.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
+import type { DrainOptions } from '../api.ts';
+
+const drainGraceMsDefault = 1_000;
 
 export interface OwnMode {
   readonly isDraining: boolean;
@@ -42,4 +47,16 @@ export function parseMaintenance(isOn: boolean, reason: unknown): string | undef
   parseBoolean('isOn', isOn);
   if (typeof reason !== 'string') throw optionError('reason', reason, 'Give a string.');
   return isOn ? reason : undefined;
+}
+
+/** Validates the options of `drain`. */
+export function parseDrain(options: DrainOptions): {
+  graceMs: number;
+  signal: AbortSignal | undefined;
+} {
+  refuseUnknown('', options, ['graceMs', 'signal']);
+  const { graceMs = drainGraceMsDefault, signal } = options;
+  parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
+  admitSignal(signal);
+  return { graceMs, signal };
 }

@@ -3,12 +3,20 @@
 import type { CheckStart } from '../../checks/check-spec.ts';
 import type { ServiceMode } from '../../model/service.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { ServiceInput, ServiceInstance } from '../api.ts';
+import type { ServiceInput, ServiceInstance, ServiceMeta } from '../api.ts';
 import type { CheckIds } from '../options/check-ids.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 import type { AskRegistrar } from './registrar-client.ts';
 import type { SavedService } from './saved-service.ts';
+
+/** What the partitions of an instance add to its registration. */
+export interface Attachment {
+  /** Published beside the user's metadata. The user's `update` keeps it, and it is not saved for a restart. */
+  readonly meta: ServiceMeta;
+  /** Awaited by `drain`, after the drain has been broadcast. */
+  handOver(signal: AbortSignal | undefined): Promise<void>;
+}
 
 /** What a registration needs from the registry. */
 export interface RegistrationSetting<Registration> {

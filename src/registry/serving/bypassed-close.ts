@@ -1,10 +1,11 @@
 /** Covers the ways to close a server that do not call the method which `serve` has wrapped. */
 
 import cluster from 'node:cluster';
-import type { Server } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import { promisify } from 'node:util';
 
 import type { GracefulClose } from './graceful-close.ts';
+import type { ServedService } from './served-service.ts';
 import { protocolOf } from './traffic.ts';
 
 /** Node.js disposes of a plain HTTP/2 server with `super.close`, and of the others with `this.close`. */
@@ -14,8 +15,53 @@ export function interceptDispose(server: Server): void {
   server[Symbol.asyncDispose] = () => promisify(server.close.bind(server))();
 }
 
+/** Stops the services of a server whose port has closed without a drain, and brings them back when it opens again. */
+export class BypassedClose {
+  readonly #server: Server;
+  readonly #waiting: (() => void)[] = [];
+  #services: readonly ServedService[] = [];
+  #hasEmittedClose = false;
+
+  constructor(server: Server, services: ReadonlySet<ServedService>) {
+    this.#server = server;
+    onPortClosed(server, (hasEmittedClose) => {
+      this.#hasEmittedClose = hasEmittedClose;
+      if (hasEmittedClose) this.#wake();
+      if ([...services].every(({ awaitsListen, isDraining }) => awaitsListen || isDraining)) return;
+      const earlier = this.#services.filter((one) => one.isCutOff && !services.has(one));
+      this.#services = [...services, ...earlier];
+      for (const service of services) service.cutOff();
+    });
+    const port = (): number | undefined => (server.address() as AddressInfo | null)?.port;
+    server.on('listening', () => {
+      this.#wake();
+      for (const service of this.#services) void service.returnTo(port); // Never rejects.
+    });
+  }
+
+  /** Whether `service` has lost its port in this way, and some service of the server may still return. */
+  covers(service: ServedService): boolean {
+    return this.#services.includes(service) && this.#services.some(({ isCutOff }) => isCutOff);
+  }
+
+  /** Calls `listener` when the last connection has ended, or the server listens again. */
+  whenOver(listener: () => void): void {
+    this.#waiting.push(listener);
+    if (this.#hasEmittedClose || this.#server.listening) this.#wake();
+  }
+
+  /** Called when the program closes the server in the usual way. No service returns after that. */
+  forget(): void {
+    for (const service of this.#services) service.isCutOff = false;
+  }
+
+  #wake(): void {
+    for (const listener of this.#waiting.splice(0)) listener();
+  }
+}
+
 /** Calls `listener`, perhaps several times, when the port has closed, as by `Server.prototype.close.call(server)`. */
-export function onPortClosed(
+function onPortClosed(
   server: Server & { _emitCloseIfDrained?(): void },
   listener: (hasEmittedClose: boolean) => void,
 ): void {

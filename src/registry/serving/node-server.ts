@@ -5,7 +5,7 @@ import type { EventEmitter } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
 
 import { inNextTurn, nextTick } from '../../system/next-turn.ts';
-import { interceptDispose, onPortClosed } from './bypassed-close.ts';
+import { BypassedClose, interceptDispose } from './bypassed-close.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { idleTimeoutInterceptor } from './idle-timeout.ts';
 import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
@@ -59,25 +59,22 @@ function prepare(server: Server): NodeServer {
   let listens = 0;
   /** The value of `listens` when the server last closed without a drain. */
   let listensAtClose: number | undefined;
-  /** The services that lost their port to a close which bypassed `server.close`. */
-  let cutOff: readonly ServedService[] = [];
-  const closer = new GracefulClose({
+  const closer: GracefulClose = new GracefulClose({
     traffics: () => [traffic],
     stopAccepting: (onClosed, last) => {
-      // A port that the program has opened since then is not that service's.
-      const isReopened = cutOff.includes(last) && server.listening;
-      if (isReopened) traffic.serving();
+      if (bypass.covers(last)) {
+        // The port is closed already. If the program has opened one since then, it stays open.
+        if (server.listening) traffic.serving();
+        bypass.whenOver(onClosed);
+      }
       // Closing a closed server would emit `close` for a second time.
-      if (isReopened || (listens === listensAtClose && !server.listening)) onClosed();
+      else if (listens === listensAtClose && !server.listening) onClosed();
       else traffic.sparingSessions(() => close(onClosed));
     },
   });
-  onPortClosed(server, (hasEmittedClose) => {
-    if (hasEmittedClose) listensAtClose = listens;
-    const services = [...closer.services];
-    if (services.every(({ awaitsListen, isDraining }) => awaitsListen || isDraining)) return;
-    cutOff = services;
-    closer.stopAll(undefined);
+  const bypass = new BypassedClose(server, closer.services);
+  server.prependListener('close', () => {
+    if (!server.listening) listensAtClose = listens;
   });
   const listen = server.listen.bind(server) as (...args: unknown[]) => Server;
   server.listen = (...args: unknown[]) => {
@@ -87,6 +84,7 @@ function prepare(server: Server): NodeServer {
     return result;
   };
   server.close = (callback) => {
+    if (server.listening) bypass.forget();
     if (!closer.isInCharge) return close(callback);
     const services = [...closer.services];
     if (
@@ -108,7 +106,6 @@ function prepare(server: Server): NodeServer {
       };
       return close(() => void finish());
     }
-    cutOff = [];
     closer.stopAll(callback);
     return server;
   };

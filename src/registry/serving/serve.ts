@@ -49,6 +49,7 @@ export async function serve(
         target as string,
         marked(serviceOptionsOf(options, ownCheck, endpoint.address())),
       ),
+    onReturn: (): void => void undos.push(endpoint.attach(served)),
     onForget: () => {
       for (const undo of undos.splice(0)) undo();
     },

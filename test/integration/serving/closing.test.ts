@@ -7,6 +7,8 @@ import * as https from 'node:https';
 import * as net from 'node:net';
 import { fileURLToPath } from 'node:url';
 
+import fastify from 'fastify';
+import folkmoot from 'folkmoot/fastify';
 import { describe, expect, it } from 'vitest';
 
 import { certificates } from '../../support/certificates.ts';
@@ -70,6 +72,80 @@ describe.concurrent('a server that is closed by its prototype', () => {
     await waitFor(() => one.registry.registrations.size === 0);
     expect(server.listening).toBe(!closes);
     server.close();
+  });
+
+  it.each(['at once', 'during a request', 'after its deregistration'])(
+    'is listed again, with its updates, each time it listens on the same port %s',
+    async (when) => {
+      await using one = await member();
+      const server = http.createServer().listen(0, ip);
+      const served = await one.registry.serve('web', server, { health: () => true });
+      const [port, registration] = [portOf(server), await served.registered];
+      for (const tag of ['first', 'second']) {
+        await registration.update({ tags: [tag] });
+        const { signal } = served;
+        const answer = ask(server, '/');
+        const [, response] = await once(server, 'request');
+        bypass(server);
+        if (when !== 'during a request') response.end();
+        if (when !== 'at once') await waitFor(() => signal.aborted);
+        if (when.startsWith('after')) await waitFor(() => one.registry.registrations.size === 0);
+        server.listen(port, ip);
+        await waitFor(() => served.signal !== signal);
+        expect(await one.registry.waitFor('web')).toMatchObject([{ port, tags: [tag] }]);
+        response.end();
+        expect([(await answer).code, (await ask(server, '/health')).code]).toEqual([200, 200]);
+      }
+      await one.node.stop();
+      expect([server.listening, one.warnings]).toEqual([false, []]);
+    },
+  );
+
+  it.each(['stop', 'deregister'])('stays unlisted on the same port after %s', async (call) => {
+    await using one = await member();
+    const server = http.createServer().listen(0, ip);
+    const web = await one.registry.serve('web', server);
+    await one.registry.serve('admin', server);
+    const port = portOf(server);
+    if (call === 'deregister') await web.registration?.deregister();
+    bypass(server);
+    await waitFor(() => one.registry.registrations.size === 0);
+    if (call === 'stop') await web.stop();
+    server.listen(port, ip);
+    await one.registry.waitFor('admin');
+    expect([...one.registry.registrations.keys()]).toEqual(['admin']);
+  });
+
+  it.each([false, true])('gives way to a new serve on that port; late: %s', async (isLate) => {
+    await using one = await member();
+    const server = http.createServer().listen(0, ip);
+    const first = await one.registry.serve('web', server);
+    const [port, { signal }] = [portOf(server), first];
+    bypass(server).listen(port, ip);
+    if (isLate) await waitFor(() => first.signal !== signal);
+    await one.registry.serve('web', server, { tags: ['new'] });
+    await one.registry.waitFor('web', { tag: 'new' });
+    expect(one.warnings).toEqual([]);
+  });
+
+  it.each([false, true])('keeps Fastify until the node stops; listens: %s', async (listens) => {
+    await using one = await member();
+    let closes = 0;
+    const app = fastify().addHook('onClose', async () => void (closes += 1));
+    await app.register(folkmoot, { registry: one.registry, service: 'web' });
+    await app.listen({ host: ip, port: 0 });
+    await one.registry.waitFor('web');
+    const port = portOf(app.server);
+    bypass(app.server);
+    await waitFor(() => one.registry.registrations.size === 0);
+    if (listens)
+      await Promise.all([
+        once(app.server.listen(port, ip), 'listening'),
+        one.registry.waitFor('web'),
+      ]);
+    expect(closes).toBe(0);
+    await one.node.stop();
+    expect(closes).toBe(1);
   });
 
   it('can be served again before it listens', async () => {

@@ -10,7 +10,7 @@ import type { FolkmootError } from '../../../../src/model/error.ts';
 import { partitionsMetaKey } from '../../../../src/model/partitions-meta.ts';
 import type { Registry, ServiceInstance } from '../../../../src/registry/api.ts';
 import { LocalRegistration } from '../../../../src/registry/own-services/local-registration.ts';
-import type { Attachment } from '../../../../src/registry/own-services/local-registration.ts';
+import type { Attachment } from '../../../../src/registry/own-services/registration-types.ts';
 import type { PartitionsOptions } from '../../../../src/registry/partitions/api.ts';
 import { decodeClaim, encodeClaim } from '../../../../src/registry/partitions/claim.ts';
 import type { Claim } from '../../../../src/registry/partitions/claim.ts';
