@@ -10,6 +10,9 @@ type ServiceConfigResult = Exclude<Parameters<experimental.ResolverListener>[2],
 type ServiceConfig = Extract<ServiceConfigResult, { readonly ok: true }>['value'];
 type MethodConfig = ServiceConfig['methodConfig'][number];
 
+/** grpc-js makes no more attempts than this, whatever a `retryPolicy` says. */
+const defaultAttemptsMax = 5;
+
 /** The service config as users write it in JSON, where durations are strings such as `1.5s`. */
 interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
   readonly methodConfig?: readonly (Omit<MethodConfig, 'timeout'> & {
@@ -50,7 +53,7 @@ export function namesBalancer(channelOptions: ChannelOptions): boolean {
 
 /**
  * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. A retry is certain only
- * if the call is on its first attempt, `retryPolicy` lists `UNAVAILABLE`, and `retryThrottling` is not set.
+ * if the call has an attempt left, `retryPolicy` lists `UNAVAILABLE`, and `retryThrottling` is not set.
  */
 export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
   const { methodConfig = [], retryThrottling } = writtenConfigOf(channelOptions);
@@ -63,11 +66,14 @@ export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
       ),
     ),
   );
+  const attemptsMax: number =
+    channelOptions['grpc-node.retry_max_attempts_limit'] ?? defaultAttemptsMax;
   return (path, metadata) => {
     const servicePath = path.slice(0, path.lastIndexOf('/') + 1);
     const config = byName.get(path) ?? byName.get(servicePath) ?? byName.get('//');
-    const isFirst = metadata.get('grpc-previous-rpc-attempts').length === 0;
-    return isFirst && config !== undefined && retriesUnavailable(config);
+    if (config?.retryPolicy === undefined || !retriesUnavailable(config)) return false;
+    const attempt = Number(metadata.get('grpc-previous-rpc-attempts')[0] ?? 0) + 1;
+    return attempt < Math.min(config.retryPolicy.maxAttempts, attemptsMax);
   };
 }
 

@@ -52,6 +52,8 @@ export class ServiceLink implements ConnectionOwner {
   #connection: Connection | undefined;
   /** A connection to a second instance, which gets a copy of the current request. */
   #spare: Connection | undefined;
+  /** All connections that have got a copy of the current request. */
+  #copies: readonly Connection[] | undefined;
   #departing: Departing | undefined;
   #stopTimer: (() => void) | undefined;
   #waiting: AbortController | undefined;
@@ -118,6 +120,7 @@ export class ServiceLink implements ConnectionOwner {
     if (this.#connection !== undefined) this.#context.router.silences.delete(this.#connection);
     this.#spare?.socket.destroy();
     this.#spare = undefined;
+    this.#copies = undefined;
   }
 
   /** Closes the socket: at once if it is idle, or else when its request is over. */
@@ -153,8 +156,11 @@ export class ServiceLink implements ConnectionOwner {
   }
 
   unreachable(connection: Connection): void {
-    if (connection.isEstablished) this.#failOver(() => this.#resend(connection));
-    else this.#move(connection, unreachableError(connection.instance));
+    const first = this.#connection;
+    // Machines often vanish together, so the copy may need a replacement too.
+    if (first === undefined || connection !== (this.#spare ?? first)) return;
+    if (first.isEstablished) this.#failOver(() => this.#resend(first));
+    else this.#move(first, unreachableError(first.instance));
   }
 
   async #connectLater(): Promise<void> {
@@ -230,30 +236,40 @@ export class ServiceLink implements ConnectionOwner {
     this.socket.emit('lookup', null, address, family, this.upstream.target.host);
   }
 
-  /** Sends a copy of a read to a second instance. The request gets the response that begins first. */
+  /** Sends a copy of a read to another instance, in place of an earlier copy. The response that begins first wins. */
   #resend(first: Connection): void {
     const isUnanswered = (): boolean => first.received === this.#receivedBefore;
-    if (!this.#context.resendReads || this.#spare !== undefined || !isUnanswered()) return;
+    if (!this.#context.resendReads || !isUnanswered()) return;
     const head = this.#wholeRead();
-    const other = head && this.upstream.instead(first.instance, [], this.#context.key);
+    const copies = this.#copies ?? [];
+    const other = head && this.upstream.instead(first.instance, copies, this.#context.key);
     if (!head || !other) return;
     const spare = new Connection(this.#dial(other), other, this);
+    const { silences } = this.#context.router;
+    this.#spare?.socket.destroy();
     this.#spare = spare;
+    this.#copies = [...copies, spare];
+    silences.add(spare);
     const measurement = this.upstream.balancer.begin(other);
-    spare.socket.once('close', () => measurement?.end('unknown'));
+    spare.socket.once('close', () => {
+      measurement?.end('unknown');
+      silences.delete(spare);
+      if (this.#spare === spare) this.#spare = undefined;
+    });
+    // The socket would stay half open if the instance hangs up without a response.
+    spare.socket.once('end', () => this.#spare === spare && spare.socket.destroy());
     spare.socket.write(head, 'latin1');
     spare.socket.once('data', (chunk: Buffer) => {
       if (!isUnanswered() || this.socket.destroyed) {
         spare.socket.destroy();
         return;
       }
-      this.#context.router.silences.delete(first);
+      silences.delete(first);
       this.#measurement?.end('failure');
       this.#measurement = measurement;
       this.#spare = undefined;
       this.#connection = spare;
       this.isReusable = false;
-      this.#context.router.silences.add(spare);
       this.socket.open(spare.socket, chunk);
       first.socket.destroy();
     });

@@ -26,7 +26,7 @@ import { served } from '../servers.ts';
 
 afterEach(closeAll);
 
-/** A registry in which the node `gone` does not answer pings until the test says so. */
+/** A registry in which the nodes whose names begin with `gone` answer no pings until the test says so. */
 class Cluster extends FakeRegistry implements AsyncDisposable {
   isGone = true;
   #timeouts = 0;
@@ -56,7 +56,7 @@ class Cluster extends FakeRegistry implements AsyncDisposable {
   }
 
   async #ping(node: string): Promise<boolean> {
-    if (node !== 'gone' || !this.isGone) return false;
+    if (!node.startsWith('gone') || !this.isGone) return false;
     await pause(5);
     this.#timeouts += 1;
     return this.isGone;
@@ -232,6 +232,36 @@ describe('node:http', () => {
     expect(other.requests).toHaveLength(1);
   });
 
+  it.each([
+    ['is lost too', 'gone-too', () => undefined],
+    ['breaks the connection', 'other', ({ socket }: IncomingMessage) => void socket.destroy()],
+  ])('sends a GET to a third instance if the second %s', async (_what, name, listener) => {
+    const { gone, well, cluster } = await twoInstances();
+    const second = await start(name, listener);
+    cluster.set([gone.instance, second.instance]);
+    const answer = read(cluster);
+    await waitFor(() => second.requests.length === 1);
+    cluster.add(well.instance);
+    expect(await text(await answer)).toBe('well');
+    await waitFor(() => second.connections.open.size === 0);
+    expect([gone, second, well].map(({ requests }) => requests.length)).toEqual([1, 1, 1]);
+  });
+
+  it.each([
+    ['the second is only slow', 'slow', {}],
+    ['it has no attempt left', 'gone-too', { attemptsMax: 2 }],
+  ])('sends a GET to no third instance if %s', async (_what, name, options) => {
+    const { gone, well, wake, cluster } = await twoInstances();
+    const second = await start(name, () => undefined);
+    cluster.set([gone.instance, second.instance]);
+    const answer = read(cluster, options);
+    await waitFor(() => gone.requests.length + second.requests.length === 2);
+    cluster.add(well.instance);
+    for (let count = 0; count < 10; count += 1) await cluster.pingTimedOut();
+    wake();
+    expect([await text(await answer), well.connections.taken]).toEqual(['gone', 0]);
+  });
+
   it('counts a GET that was sent again as a failure of the first instance', async () => {
     const { gone, well, held, cluster } = await twoInstances();
     const agent = new RegistryAgent(cluster.asRegistry(), {
@@ -328,6 +358,17 @@ describe('gRPC', () => {
     });
     expect(await answer).toBe('well: x');
     expect(gone.authorities).toHaveLength(1);
+  });
+
+  it('sends a call to a third instance if the second is lost too', async () => {
+    const lost = [await startGrpc('gone', {}, true), await startGrpc('gone-too', {}, true)];
+    const cluster = new Cluster(...lost.map(({ instance }) => instance));
+    const methodConfig = [{ name: [{}], retryPolicy: { ...retryPolicy, maxAttempts: 3 } }];
+    const client = clientOf(cluster, { 'grpc.service_config': JSON.stringify({ methodConfig }) });
+    const answer = say(client, 'x', Infinity);
+    await waitFor(() => lost.every(({ authorities }) => authorities.length === 1));
+    cluster.add((await startGrpc('well')).instance);
+    expect(await answer).toBe('well: x');
   });
 
   it.each([
