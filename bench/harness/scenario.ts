@@ -26,8 +26,14 @@ export interface Case {
   readonly profile: Profile;
   readonly perSecond?: number;
   readonly seconds?: number;
-  /** Of the payload of a user event. */
+  /** Of the payload of a user event, or of the record of a service. */
   readonly bytes?: number;
+  /** The number of services that change in turn, in the whole cluster. */
+  readonly services?: number;
+  /** The number of machines that fall silent. */
+  readonly lost?: number;
+  /** The share of the packets that the network drops. */
+  readonly lossRate?: number;
 }
 
 /** What one run gave, by figure: one value, or one for each time that it was done. */

@@ -1,10 +1,11 @@
 /** How soon a change reaches a waiting client at every agent while other services keep changing, beside Consul. */
 
+import { readFileSync } from 'node:fs';
 import { Crew } from '../../test/support/crew.ts';
 import { startAgentFleet } from '../consul/agent-fleet.ts';
 import type { FleetAgent } from '../consul/agent-fleet.ts';
 import { pause } from '../harness/pause.ts';
-import type { Samples, Scenario } from '../harness/scenario.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 import { percentile, sum } from '../harness/statistics.ts';
 import { cpuMs } from '../harness/usage.ts';
 
@@ -14,38 +15,50 @@ const meta = {
   image: 'i'.repeat(90),
   pod: 'p'.repeat(40),
 };
+/** The approximate size of a record with that metadata. */
+const recordBytes = 250;
 /** No multiple of the interval of the other changes, so that the two meet in every phase. */
 const watchedEveryMs = 483;
 const delay = { unit: 'ms', better: 'lower' } as const;
 const cpu = { unit: '%', better: 'lower' } as const;
+const connections = { unit: 'per agent and second', better: 'lower' } as const;
 
 export const changes: Scenario = {
   name: 'changes',
   title: 'Services: a changing fleet, beside Consul',
   about:
     'Here the Go agents are one Consul server in memory and nine Consul clients. Services with records of about 250 bytes are registered again and again over HTTP, at all agents in turn. Meanwhile, one more service changes 40 times. The delay is the time from its registration until a blocking query at every agent has returned it. "Cold" begins 5 s after the first change, and "warm" 75 s after it. The CPU time is the mean of the agents, in percent of one core.',
-  published: { cases: /20 a second/, repeats: 3 },
+  published: { cases: /N = 10, 20 a second/, figures: /p50|slowest|CPU/, repeats: 3 },
   kinds: ['go', 'folkmoot'],
   figures: {
     'cold, p50': delay,
     'cold, slowest': delay,
     'cold, CPU': cpu,
+    'cold, connections': connections,
     'warm, p50': delay,
     'warm, slowest': delay,
     'warm, CPU': cpu,
+    'warm, connections': connections,
   },
-  cases: [1, 20].map((perSecond) => ({
-    label: `N = 10, ${perSecond} a second`,
-    nodes: 10,
-    profile: 'lan',
-    perSecond,
-  })),
+  cases: [
+    { label: 'N = 10, 1 a second', nodes: 10, profile: 'lan', perSecond: 1 },
+    { label: 'N = 10, 20 a second', nodes: 10, profile: 'lan', perSecond: 20 },
+    // Two of these records do not fit into one packet.
+    {
+      label: 'N = 20, 20 a second, four services of 600 bytes each',
+      nodes: 20,
+      profile: 'lan',
+      perSecond: 20,
+      services: 80,
+      bytes: 600,
+    },
+  ],
   quickCases: [{ label: 'N = 2, 20 a second', nodes: 2, profile: 'lan', perSecond: 20 }],
-  async run({ kind, isQuick, case: { nodes, perSecond = 1 } }) {
+  async run({ kind, isQuick, case: load }) {
     const crew = new Crew();
     const done = new AbortController();
     try {
-      const agents = await startAgentFleet(kind === 'go' ? 'go' : 'folkmoot', nodes, crew);
+      const agents = await startAgentFleet(kind === 'go' ? 'go' : 'folkmoot', load.nodes, crew);
       const scale = isQuick ? 0.02 : 1;
       const measureBoth = async (): Promise<Samples> => {
         const warmAt = performance.now() + scale * 75_000;
@@ -56,7 +69,7 @@ export const changes: Scenario = {
       };
       const [samples] = await Promise.all([
         measureBoth().finally(() => done.abort()),
-        keepChanging(agents, perSecond, done.signal),
+        keepChanging(agents, load, done.signal),
       ]);
       return samples;
     } finally {
@@ -68,7 +81,7 @@ export const changes: Scenario = {
 /** Each agent has its own loop, so that a slow answer does not lower the rate. */
 async function keepChanging(
   agents: readonly FleetAgent[],
-  perSecond: number,
+  { perSecond = 1, services = 97, bytes = recordBytes }: Case,
   signal: AbortSignal,
 ): Promise<void> {
   const startedAt = performance.now();
@@ -76,7 +89,11 @@ async function keepChanging(
     agents.map(async (agent, first) => {
       for (let serial = first; !signal.aborted; serial += agents.length) {
         await pause(startedAt + (serial * 1_000) / perSecond - performance.now());
-        await register(agent, `other-${serial % 97}`, `${serial}`);
+        await register(
+          agent,
+          `other-${serial % services}`,
+          `${serial}`.padEnd(bytes - recordBytes, '.'),
+        );
       }
     }),
   );
@@ -89,6 +106,7 @@ async function measure(
 ): Promise<Samples> {
   const usedMs = (): number => sum(agents.map(({ pid }) => cpuMs(pid))) / agents.length;
   const [startedAt, usedBeforeMs] = [performance.now(), usedMs()];
+  const openedBefore = connectionsOpened();
   const clients = agents.map(({ url }) => ({ url, index: '0' }));
   const delays: number[] = [];
   for (let change = 1; delays.length < count; change += 1) {
@@ -110,7 +128,16 @@ async function measure(
     [`${phase}, p50`]: percentile(delays, 0.5),
     [`${phase}, slowest`]: Math.max(...delays),
     [`${phase}, CPU`]: (100 * (usedMs() - usedBeforeMs)) / (performance.now() - startedAt),
+    [`${phase}, connections`]:
+      (1_000 * (connectionsOpened() - openedBefore)) /
+      agents.length /
+      (performance.now() - startedAt),
   };
+}
+
+/** Linux's `ActiveOpens`: the TCP connections that this machine has opened. The HTTP clients keep theirs open. */
+function connectionsOpened(): number {
+  return Number(/^Tcp: (?:-?\d+ ){4}(\d+)/m.exec(readFileSync('/proc/net/snmp', 'utf8'))?.[1]);
 }
 
 /** Resolves to the time at which the client has seen the change. */

@@ -27,6 +27,8 @@ export interface PendingPush {
   readonly owner: string;
   /** The update contains the member's changes after this version. */
   readonly from: number;
+  /** The version just before the member's latest change. */
+  readonly latestFrom: number;
   /** How many times the member's latest change has been sent. */
   readonly transmits: number;
   /** Whether this update is the first full state of a newly seen member, rather than a later change. */
@@ -48,6 +50,10 @@ class OwnerPush implements PendingPush {
 
   get from(): number {
     return this.boundaries[0]?.from ?? 0;
+  }
+
+  get latestFrom(): number {
+    return this.boundaries.at(-1)?.from ?? 0;
   }
 
   get isFirstState(): boolean {

@@ -27,6 +27,23 @@ it('a deregistration reaches all servers within 250 ms while 20 other services c
   expect(new Set(counts())).toEqual(new Set([17]));
 });
 
+it('members whose four services change in turn need hardly any connection', () => {
+  const sim = createSimulation({ seed: 1, registry: true, checks: 'none', trace: 'off' });
+  sim.startSettled(20);
+  const record = () => `${sim.now}`.padEnd(600, '.');
+  for (const { id } of sim.liveNodes)
+    sim.register(id, { s0: record(), s1: record(), s2: record(), s3: record() });
+  sim.runUntilCataloguesConverged();
+  sim.run(3_000);
+  const before = sim.traffic.streams;
+  for (let count = 0; count < 120; count += 1) {
+    sim.register(`n${(count % 20) + 1}`, { [`s${Math.floor(count / 20) % 4}`]: record() });
+    sim.run(50);
+  }
+  expect((sim.traffic.streams - before) / 20 / 6).toBeLessThan(1);
+  sim.runUntilCataloguesConverged({ withinMs: 1_000 });
+});
+
 it('a single change waits only at its owner, and not at each hop', () => {
   const sim = createSimulation({ seed: 1, registry: true });
   sim.startSettled(30);

@@ -8,6 +8,7 @@
  */
 
 import type { EncodedPush, PendingPush } from '../../catalogue/pending-pushes.ts';
+import type { OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
 import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
@@ -139,9 +140,12 @@ export class CataloguePush {
     return this.#areOthersFirst ? [...others, own] : [own, ...others];
   }
 
-  /** Encodes a member's service changes. If the changes are too large for a packet, encodes only their version. */
+  /**
+   * Encodes a member's service changes. If they are too large for a packet, encodes only the latest, because most peers
+   * have the others already. If that is too large too, encodes only its version.
+   */
   #encoded(push: PendingPush): EncodedPush | undefined {
-    const { catalogue, packetBytesMax, ctx } = this.#state;
+    const { catalogue } = this.#state;
     const head = catalogue.head(push.owner);
     if (head === undefined) return undefined;
     const { from } = push;
@@ -149,17 +153,22 @@ export class CataloguePush {
     const before = push.encoded;
     if (before?.from === from && before.epoch === epoch && before.to === to) return before;
     if (from === to) return undefined;
-    // If this node holds only some of the member's services, `delta` is `undefined` and only the version is sent.
-    const delta = catalogue.sendableSince(push.owner, { epoch, version: from });
-    const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);
-    const isFitting =
-      delta !== undefined && frame + ctx.codec.deltaBytes(delta) + partBytes <= packetBytesMax;
+    const delta = this.#fitting(head, from) ?? this.#fitting(head, push.latestFrom);
     const bytes = this.#state.encode(
-      isFitting
+      delta !== undefined
         ? { kind: 'catalogue-deltas', deltas: [delta] }
         : { kind: 'catalogue-notice', isReply: true, heads: [head] },
     );
     push.encoded = { from, epoch, to, bytes };
     return push.encoded;
+  }
+
+  /** Returns the changes after version `from`, if this node holds all of them and they fit into a packet. */
+  #fitting({ owner, epoch }: OwnerHead, from: number): OwnerDelta | undefined {
+    const { catalogue, packetBytesMax, ctx } = this.#state;
+    const delta = catalogue.sendableSince(owner, { epoch, version: from });
+    if (delta === undefined) return undefined;
+    const frame = ctx.codec.catalogueFrameBytes('catalogue-deltas', 1);
+    return frame + ctx.codec.deltaBytes(delta) + partBytes <= packetBytesMax ? delta : undefined;
   }
 }
