@@ -15,6 +15,7 @@ import { fairness, fleet } from './scenarios/fleet.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { largeJoin } from './scenarios/large-join.ts';
+import { lostMachines, lostSimulated } from './scenarios/lost.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
@@ -34,6 +35,8 @@ export const scenarios: readonly Scenario[] = [
   memoryUse,
   join,
   detection,
+  lostMachines,
+  lostSimulated,
   events,
   eventLoad,
   eventRate,

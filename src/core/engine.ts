@@ -8,6 +8,7 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Member } from '../model/member.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
+import { remindAbsent } from './detection/absence-probes.ts';
 import { AccusationReplies } from './membership/accusation-replies.ts';
 import { Announcements } from './membership/announcements.ts';
 import { CatalogueSync } from './catalogue/sync.ts';
@@ -49,7 +50,7 @@ import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
 import { RecentDeaths } from './detection/recent-deaths.ts';
 import { resume } from './resume.ts';
-import { SelfCheck } from './detection/self-check.ts';
+import { RollCall } from './detection/roll-call.ts';
 import { ignoredBefore } from './start-times.ts';
 import { Tethers } from './detection/tethers.ts';
 import type { Timer } from './timer.ts';
@@ -61,8 +62,8 @@ const noCoordinates: CoordinateView = new Map();
 
 export class Engine {
   readonly #ctx: Context;
-  readonly #selfCheck = new SelfCheck();
-  readonly #prober = new Prober((ctx) => this.#selfCheck.start(ctx));
+  readonly #rollCall = new RollCall();
+  readonly #prober = new Prober((ctx) => this.#rollCall.start(ctx));
   readonly #demandProbes = new DemandProbes();
   readonly #tethers = new Tethers();
   readonly #recentDeaths = new RecentDeaths();
@@ -267,6 +268,7 @@ export class Engine {
     const ctx = this.#ctx;
     switch (timer.kind) {
       case 'probe':
+        this.#rollCall.consider(ctx);
         return this.#prober.tick(ctx);
       case 'probe-timeout':
         return this.#prober.directTimeout(ctx, timer.sequence);
@@ -278,8 +280,10 @@ export class Engine {
         return this.#verifications.expired(ctx, timer.name, timer.token);
       case 'verify-suspect':
         return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
-      case 'self-check':
-        return this.#selfCheck.due(ctx);
+      case 'absence':
+        return remindAbsent(ctx, timer.name, timer.since);
+      case 'roll-call':
+        return this.#rollCall.due(ctx);
       case 'stay':
         return stay(ctx);
       case 'gossip':
@@ -424,6 +428,7 @@ export class Engine {
     ctx.awareness.apply(1);
     this.#prober.abandon(ctx);
     this.#demandProbes.abandon(ctx);
+    this.#rollCall.abandon(ctx);
     ctx.suspicions.postpone(ctx, forMs);
     this.#deathChecks.paused(ctx);
     this.#groupCheck.paused(ctx);

@@ -32,8 +32,10 @@ export type Timer =
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
   /** Time to verify that a suspected member is silent. Ignored if the suspicion has ended. */
   | { readonly kind: 'verify-suspect'; readonly name: string; readonly incarnation: number }
-  /** Time for the next step of the check whether this node is cut off. */
-  | { readonly kind: 'self-check' }
+  /** Time for the next step of a roll call. */
+  | { readonly kind: 'roll-call' }
+  /** Time to tell a member again that it has missed a roll call. Ignored if that absence has ended. */
+  | { readonly kind: 'absence'; readonly name: string; readonly since: number }
   /** Time to refute a leave intent about this node. */
   | { readonly kind: 'stay' }
   | { readonly kind: 'gossip' }

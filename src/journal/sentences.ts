@@ -175,13 +175,17 @@ function failedText(
     const after = afterText(setting.suspectedAt, at);
     return `${who(from)} declared it failed${after}${heardText(cause, setting)}.`;
   }
-  const { accusers, wanted, timeoutMs, awareness } = cause;
+  const { accusers, wanted, timeoutMs, awareness, nackedBy } = cause;
   const [first = '', ...others] = accusers;
   const confirmed =
     wanted === 0
       ? 'no confirmations are waited for in a cluster so small'
       : `${others.length} of ${wanted} wanted confirmations${others.length === 0 ? '' : ` (${others.join(', ')})`}`;
-  return `The suspicion by ${who(first)} ran out after ${durationText(timeoutMs)} without a refutation; ${confirmed}. So ${who(from)} declared it failed; ${healthText(setting.observer, awareness)}.`;
+  const absent =
+    nackedBy === undefined
+      ? ''
+      : ` It had missed a roll call by ${setting.observer}, in which ${nackedBy.join(', ')} had no answer from it either (nack); that stands for all confirmations.`;
+  return `The suspicion by ${who(first)} ran out after ${durationText(timeoutMs)} without a refutation; ${confirmed}.${absent} So ${who(from)} declared it failed; ${healthText(setting.observer, awareness)}.`;
 }
 
 function goneText({ witnesses, checkedForMs }: Extract<Cause, { kind: 'process-gone' }>): string {

@@ -61,6 +61,8 @@ type CauseKind =
       readonly suspectedAt: number;
       readonly timeoutMs: number;
       readonly awareness: number;
+      /** Set if the member has missed a roll call: the relays that could not reach it either, and so confirmed the suspicion. */
+      readonly nackedBy?: readonly string[];
     }
   /**
    * The member's process has died. `witnesses` lists the nodes that verified the death, starting with this node. Each

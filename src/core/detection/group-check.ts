@@ -9,17 +9,15 @@
  * members at its far end were seen to end. After only one, a tether of the group may still be open.
  */
 
-import { sameAddress } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import { secondAttemptMs } from '../../model/refusal-report.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { indexAfter } from '../gossip/ring.ts';
-import { isLive } from '../membership/census.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { refusalsWanted } from './death-checks.ts';
 import type { DeathChecks } from './death-checks.ts';
 import type { GroupReconnects } from './group-reconnects.ts';
-import { indirectPingFor, pingFor, pingOverTcp } from './prober.ts';
+import { indirectPingFor, isUnchanged, pingFor, pingOverTcp } from './prober.ts';
 import { groupMax, isLivePeer, sendToPeers } from './recent-deaths.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import { tethersDialled } from './tethers.ts';
@@ -217,10 +215,4 @@ function ping(ctx: DetectionScope, { member, sequence }: Target): void {
 
 function ackMsOf(ctx: DetectionScope, members: readonly Member[]): number {
   return Math.max(...members.map(({ name }) => ctx.roundTrips.ackMs(name)));
-}
-
-/** Whether a member has neither gone, moved nor sent an alive message since the check began. */
-function isUnchanged(ctx: DetectionScope, before: Member): boolean {
-  const now = ctx.members.get(before.name);
-  return now?.incarnation === before.incarnation && isLive(now) && sameAddress(now, before);
 }

@@ -15,7 +15,7 @@ type PingPurpose =
   | 'death-check'
   | 'group-check'
   | 'verification'
-  | 'self-check'
+  | 'roll-call'
   | 'address-check'
   | 'gone-member'
   | 'leave';

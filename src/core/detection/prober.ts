@@ -178,10 +178,14 @@ export function closeProbe(ctx: DetectionScope, { sequence, exchange }: Probe): 
   if (exchange !== undefined) ctx.exchanges.close(exchange);
 }
 
-/** Pings the target of a probe through other members and over TCP. */
-export function probeIndirectly(ctx: DetectionScope, probe: Probe): void {
+/** Pings the target of a probe through some of the `candidates`, and over TCP. */
+export function probeIndirectly(
+  ctx: DetectionScope,
+  probe: Probe,
+  candidates: readonly string[] = ctx.roster.names,
+): void {
   const { sequence } = probe;
-  askRelays(ctx, probe);
+  askRelays(ctx, probe, candidates);
   const { streamProbes } = ctx.options;
   if (!streamProbes || probe.target.versions.protocolMax < streamPingProtocol) return;
   const ping = pingFor(ctx, probe.target, sequence);
@@ -237,6 +241,12 @@ export function indirectPingFor(
   };
 }
 
+/** Whether a member has neither gone, moved nor sent an alive message since `before` was read. */
+export function isUnchanged(ctx: DetectionScope, before: Member): boolean {
+  const now = ctx.members.get(before.name);
+  return now?.incarnation === before.incarnation && isLive(now) && sameAddress(now, before);
+}
+
 export function addressOf(member: Member): Address {
   return { ip: member.ip, port: member.port };
 }
@@ -284,13 +294,13 @@ export function accuse(ctx: DetectionScope, { name }: { readonly name: string })
   if (target !== undefined) sendMessages(ctx, target, [accusationOf(ctx, target)]);
 }
 
-function accusationOf(ctx: DetectionScope, { name: node, incarnation }: Member): Uint8Array {
+export function accusationOf(ctx: DetectionScope, { name: node, incarnation }: Member): Uint8Array {
   return ctx.codec.encode({ kind: 'suspect', incarnation, node, from: ctx.options.name });
 }
 
-function askRelays(ctx: DetectionScope, probe: Probe): void {
+function askRelays(ctx: DetectionScope, probe: Probe, candidates: readonly string[]): void {
   const { target, sequence } = probe;
-  const names = sample(ctx.roster.names, ctx.options.indirectChecks, ctx.random, (name) => {
+  const names = sample(candidates, ctx.options.indirectChecks, ctx.random, (name) => {
     const isOther = name !== target.name && !ctx.isSelf(name);
     return isOther && ctx.members.get(name)?.nodeState === 'alive';
   });

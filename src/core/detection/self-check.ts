@@ -1,21 +1,12 @@
 /**
- * Finds out whether this node itself is cut off (docs/internals/adr/0018). The check starts when neither the target of
- * a probe nor most of its relays answer. In each round, the node pings a sample of the members. The rounds continue
- * until most members answer again, or until no member is left to ask. The result is `ctx.reach`, which decides
- * whether this node may gossip its verdicts.
+ * Finds out whether this node itself is cut off (docs/internals/adr/0018), from the share of the members that answer in
+ * the rounds of a roll call. The rounds continue until most members answer again, or until no member is left to ask.
+ * The result is `ctx.reach`, which decides whether this node may gossip its verdicts.
  */
 
-import type { Member } from '../../model/member.ts';
-import type { Ack } from '../../model/message.ts';
-import { sample } from '../../model/random.ts';
 import type { DetectionScope, Writes } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
-import { sendMessages } from '../gossip/gossip.ts';
 import { announceSelf } from '../membership/nodes.ts';
-import { accuse, pingFor } from './prober.ts';
-
-/** Maximum number of members that are pinged in one round. A round lasts one probe interval. */
-export const selfCheckMembers = 12;
 
 /** A round is bad if less than this share of the members answers. */
 const badShare = 1 / 3;
@@ -26,55 +17,39 @@ const goodShare = 1 / 2;
 /** Number of consecutive bad rounds after which this node is cut off. One sample can be unlucky. */
 const badRoundsMin = 2;
 
-interface Round {
-  readonly asked: number;
-  /** The members that have not answered yet, keyed by the sequence number of their ping. */
-  readonly silent: Map<number, Member>;
-  isSecondHalf: boolean;
-}
-
 export class SelfCheck {
-  #round: Round | undefined;
   #badRounds = 0;
   /** When the check started, or when the last cut ended. */
   #connectedAt = 0;
   /** The end of the last round that nobody answered. */
   #isolatedAt = 0;
-  /** The member that answered last. Each round asks it again, because a sample can miss the few that are reachable. */
-  #lastHeard: string | undefined;
 
-  /** Starts the check, unless it is running. */
+  /** Number of consecutive rounds in which few members have answered. */
+  get badRounds(): number {
+    return this.#badRounds;
+  }
+
   start(ctx: DetectionScope): void {
-    if (this.#round !== undefined || ctx.localState !== 'alive') return;
     this.#connectedAt = ctx.now;
-    this.#startRound(ctx);
   }
 
-  #acked(ctx: DetectionScope, member: Member, sequence: number): void {
-    ctx.pings.close(sequence);
-    this.#round?.silent.delete(sequence);
-    this.#lastHeard = member.name;
-    // This node might have accused the member during the cut. Only the member's refutation can undo that.
-    const state = ctx.members.get(member.name)?.nodeState;
-    if (state === 'suspect' || state === 'failed') accuse(ctx, member);
+  /** Whether a connected node would get an answer from this member. */
+  counts(ctx: DetectionScope, name: string): boolean {
+    const member = ctx.members.get(name);
+    if (member === undefined || ctx.isSelf(name)) return false;
+    // A member that failed during the cut still counts. Otherwise this node would seem connected among the few others.
+    const hasJustFailed =
+      member.nodeState === 'failed' && member.nodeStateSince >= this.#connectedAt;
+    return isLive(member) || hasJustFailed;
   }
 
-  /** Called by the timer, in the middle and at the end of each round. */
-  due(ctx: DetectionScope): void {
-    const round = this.#round;
-    if (round === undefined) return;
-    if (!round.isSecondHalf) {
-      round.isSecondHalf = true;
-      return pingSilent(ctx, round);
-    }
-    this.#round = undefined;
-    for (const sequence of round.silent.keys()) ctx.pings.close(sequence);
-    if (ctx.localState !== 'alive') return;
-    this.#judge(ctx, round);
+  roundEnded(ctx: DetectionScope, asked: number, answered: number): void {
+    this.#judge(ctx, asked, answered);
     this.#returnIfDue(ctx);
-    if (ctx.reach !== 'most' || this.#badRounds > 0 || ctx.flapDamping.isSuppressed) {
-      this.#startRound(ctx);
-    }
+  }
+
+  needsRound(ctx: DetectionScope): boolean {
+    return ctx.reach !== 'most' || this.#badRounds > 0 || ctx.flapDamping.isSuppressed;
   }
 
   #returnIfDue(ctx: DetectionScope & Writes<'refutations'>): void {
@@ -85,30 +60,7 @@ export class SelfCheck {
     announceSelf(ctx, incarnation, { kind: 'refutation', accuser, claim: 'failed' });
   }
 
-  #startRound(ctx: DetectionScope): void {
-    const isAsked = (name: string): boolean => {
-      const member = ctx.members.get(name);
-      if (member === undefined || ctx.isSelf(name)) return false;
-      // A member that failed during the cut still counts. Otherwise this node would seem connected among the few others.
-      const hasJustFailed =
-        member.nodeState === 'failed' && member.nodeStateSince >= this.#connectedAt;
-      return isLive(member) || hasJustFailed;
-    };
-    const names = sample(ctx.roster.names, selfCheckMembers, ctx.random, isAsked);
-    const last = this.#lastHeard;
-    if (last !== undefined && isAsked(last) && !names.includes(last)) names[0] = last;
-    const silent = new Map<number, Member>();
-    for (const name of names) {
-      const member = ctx.members.get(name) as Member;
-      const acked = ({ sequence }: Ack): void => this.#acked(ctx, member, sequence);
-      silent.set(ctx.pings.open('self-check', { acked }), member);
-    }
-    this.#round = { asked: silent.size, silent, isSecondHalf: false };
-    pingSilent(ctx, this.#round);
-  }
-
-  #judge(ctx: DetectionScope & Writes<'reach'>, { asked, silent }: Round): void {
-    const answered = asked - silent.size;
+  #judge(ctx: DetectionScope & Writes<'reach'>, asked: number, answered: number): void {
     // If a single member is silent, the fault is as likely to be that member's.
     this.#badRounds = asked > 1 && answered < badShare * asked ? this.#badRounds + 1 : 0;
     if (ctx.reach === 'most') {
@@ -127,11 +79,4 @@ export class SelfCheck {
     if (answered > 0)
       ctx.noteThrottled('info', 'this node reaches most of the live members again', {});
   }
-}
-
-function pingSilent(ctx: DetectionScope, { silent }: Round): void {
-  for (const [sequence, member] of silent) {
-    sendMessages(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))]);
-  }
-  ctx.arm(ctx.options.probeIntervalMs / 2, { kind: 'self-check' });
 }

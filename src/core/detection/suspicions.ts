@@ -20,6 +20,8 @@ export interface Suspicion {
   accusers: readonly string[];
   /** When the member last ignored this node's own pings ({@link ./verifications.ts}). */
   verifiedAt: number;
+  /** Set if the member has missed a roll call. The suspicion then ends at most `minMs` after `at`. */
+  absence: { readonly at: number; readonly nackedBy: readonly string[] } | undefined;
   startedAt: number;
   token: number;
 }
@@ -27,6 +29,10 @@ export interface Suspicion {
 export class Suspicions {
   readonly #running = new Map<string, Suspicion>();
   #tokens = 0;
+
+  get size(): number {
+    return this.#running.size;
+  }
 
   get(name: string): Suspicion | undefined {
     return this.#running.get(name);
@@ -49,6 +55,7 @@ export class Suspicions {
       maxMs: minMs * suspicionMaxTimeoutMult,
       accusers: [from],
       verifiedAt: -Infinity,
+      absence: undefined,
       startedAt: ctx.now,
       token: 0,
     });
@@ -90,10 +97,20 @@ export class Suspicions {
     this.#arm(ctx, suspicion);
   }
 
+  /**
+   * Records that the relays `nackedBy` cannot reach a suspect either. The shortest timeout counts from now, so that
+   * a suspicion from the first second of a short cut can still be refuted after the cut.
+   */
+  confirmAbsence(ctx: StepScope, suspicion: Suspicion, nackedBy: readonly string[]): void {
+    suspicion.absence = { at: ctx.now, nackedBy };
+    this.#arm(ctx, suspicion);
+  }
+
   /** Starts the timeout of a suspicion again, unless the suspicion has ended. */
   renew(ctx: StepScope, suspicion: Suspicion): void {
     if (this.#running.get(suspicion.name) !== suspicion) return;
     suspicion.startedAt = ctx.now;
+    suspicion.absence = undefined;
     this.#arm(ctx, suspicion);
   }
 
@@ -113,6 +130,8 @@ export class Suspicions {
     for (const suspicion of this.#running.values()) {
       // The packets that waited during the pause are read first, and can start a suspicion that has missed nothing.
       suspicion.startedAt = Math.min(suspicion.startedAt + byMs, ctx.now);
+      // The roll call is out of date. If the member is still silent, the next one finds that.
+      suspicion.absence = undefined;
       this.#arm(ctx, suspicion);
     }
   }
@@ -123,8 +142,9 @@ export class Suspicions {
     suspicion.token = token;
     this.#running.set(suspicion.name, suspicion);
     if (suspicion.isProvisional) return;
-    const { accusers, wanted, startedAt, name } = suspicion;
+    const { accusers, wanted, startedAt, name, absence, minMs } = suspicion;
     const lengthMs = suspicionLengthMs(accusers.length - 1, wanted, suspicion);
-    ctx.deadlines.arm(Math.max(ctx.now, startedAt + lengthMs), { kind: 'suspicion', name, token });
+    const endsAt = Math.min(startedAt + lengthMs, (absence?.at ?? Infinity) + minMs);
+    ctx.deadlines.arm(Math.max(ctx.now, endsAt), { kind: 'suspicion', name, token });
   }
 }

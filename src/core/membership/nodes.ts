@@ -167,7 +167,7 @@ export function applyDead(ctx: SwimScope, dead: Dead, cause: Cause): void {
 
 /** Declares a node failed, because nobody refuted the suspicion in time. */
 export function expireSuspicion(ctx: SwimScope, suspicion: Suspicion): void {
-  const { name, incarnation, accusers, wanted } = suspicion;
+  const { name, incarnation, accusers, wanted, absence } = suspicion;
   const cause: Cause = {
     kind: 'suspicion-timeout',
     accusers,
@@ -175,12 +175,13 @@ export function expireSuspicion(ctx: SwimScope, suspicion: Suspicion): void {
     suspectedAt: suspicion.startedAt,
     timeoutMs: ctx.now - suspicion.startedAt,
     awareness: ctx.awareness.score,
+    ...(absence !== undefined && { nackedBy: absence.nackedBy }),
   };
   const from = ctx.options.name;
   const event = { type: 'suspicion-expired', incarnation } as const;
   const taken = stepNode(ctx, name, event, { cause, accuser: from });
   if (taken.length === 0) return;
-  if (accusers.length - 1 < wanted) ctx.tally.suspicionsUnconfirmed += 1;
+  if (accusers.length - 1 < wanted && absence === undefined) ctx.tally.suspicionsUnconfirmed += 1;
   // The verdict of a node that is cut off could outlast the cut, and Serf agents would believe it. So it is gossiped
   // only as a suspicion, which the member can refute.
   const kind = ctx.reach === 'most' ? 'dead' : 'suspect';

@@ -1,0 +1,34 @@
+/** Two or more survivors fail any number of lost machines about as fast as a single one. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { cases } from '../../support/cases.ts';
+import { msUntilFailed } from '../../support/lost-machines.ts';
+import type { Loss } from '../../support/lost-machines.ts';
+
+/** SWIM probes in random order, so even the time for one machine varies by seconds. Small clusters vary most. */
+function meanMs(loss: Loss): number {
+  const runs = Math.ceil(200 / loss.nodes);
+  const times = Array.from({ length: runs }, (_, at) =>
+    msUntilFailed({ ...loss, seed: loss.seed + at }),
+  );
+  return times.reduce((sum, ms) => sum + ms) / runs;
+}
+
+it.each(['lan', 'wan', 'local'] as const)(
+  'among up to 100 members, many lost machines fail within 1.5 times the mean time for one (%s)',
+  (profile) => {
+    const losses = fc.record({
+      seed: fc.noShrink(fc.nat(2 ** 30)),
+      nodes: fc.oneof(fc.integer({ min: 4, max: 20 }), fc.integer({ min: 21, max: 100 })),
+      percent: fc.oneof(fc.integer({ min: 0, max: 100 }), fc.integer({ min: 80, max: 100 })),
+    });
+    const property = fc.property(losses, ({ seed, nodes, percent }) => {
+      const lost = 2 + Math.round((percent * (nodes - 4)) / 100);
+      const oneMs = meanMs({ seed, nodes, profile, lost: 1 });
+      expect(meanMs({ seed, nodes, profile, lost })).toBeLessThanOrEqual(1.5 * oneMs);
+    });
+    fc.assert(property, { numRuns: cases(10), unbiased: true });
+  },
+);

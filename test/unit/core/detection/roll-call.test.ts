@@ -1,0 +1,210 @@
+/** When one engine calls the roll, whom it asks, and what it concludes from the answers. */
+
+import { describe, expect, it } from 'vitest';
+import { rollCallMembersMax } from '../../../../src/core/detection/roll-call.ts';
+import { Harness, addressOf, alive } from '../harness.ts';
+
+const relays = ['b', 'c', 'd'];
+/** The shortest suspicion timeout among up to ten members. */
+const shortestMs = 4_000;
+
+const suspect = (node: string) => ({ kind: 'suspect', node, incarnation: 1, from: 'b' }) as const;
+const many = (count: number) => Array.from({ length: count }, (_, at) => `m${at}`);
+
+/** A node whose peers answer as the fields say. */
+class Scene {
+  readonly node = new Harness();
+  /** The members that answer the node's pings. */
+  present: readonly string[];
+  /** The relays that send a nack, and after how long. */
+  nacking: readonly string[] = relays;
+  nackMs = 400;
+  /** The members that only the relays reach. */
+  hidden: readonly string[] = [];
+  readonly sent: (Harness['sent'][number] & { at: number })[] = [];
+  readonly failures: ReturnType<typeof this.node.facts<'node-failed'>> = [];
+  #nacks: { at: number; relay: string; sequence: number }[] = [];
+
+  constructor(silent: readonly string[], present: readonly string[] = relays) {
+    this.present = present;
+    this.node.hear('b', ...[...present, ...silent].map((name) => alive(name)));
+  }
+
+  run(ms: number, until = () => false): void {
+    const { node } = this;
+    for (const end = node.now + ms; node.now < end && !until();) {
+      node.advance(10);
+      const { sent, now } = node;
+      this.failures.push(...node.facts('node-failed'));
+      node.clear();
+      for (const { to, message } of sent) {
+        this.sent.push({ to, message, at: now });
+        if (message.kind !== 'ping' && message.kind !== 'indirect-ping') continue;
+        const { sequence } = message;
+        const relay = this.nacking.find((name) => addressOf(name).ip === to.ip);
+        if ((message.kind === 'ping' ? this.present : this.hidden).includes(message.node))
+          node.hear(message.node, { kind: 'ack', sequence, payload: null });
+        else if (message.kind === 'indirect-ping' && relay !== undefined)
+          this.#nacks.push({ at: now + this.nackMs, relay, sequence });
+      }
+      for (const { relay, sequence } of this.#nacks.filter(({ at }) => at === now))
+        node.hear(relay, { kind: 'nack', sequence });
+    }
+  }
+
+  /** The number of members in each burst of pings that is larger than a regular probe and two verifications. */
+  get bursts(): number[] {
+    const times = this.sent.filter(({ message }) => message.kind === 'ping').map(({ at }) => at);
+    const counts = [...new Set(times)].map((time) => times.filter((at) => at === time).length);
+    return counts.filter((count) => count > 3);
+  }
+
+  get failed(): string[] {
+    return this.failures.map(({ name }) => name).toSorted();
+  }
+
+  count(kind: string, about: string, to?: string): number {
+    return this.sent.filter(
+      (sent) =>
+        sent.message.kind === kind &&
+        Reflect.get(sent.message, 'node') === about &&
+        (to === undefined || sent.to.ip === addressOf(to).ip),
+    ).length;
+  }
+}
+
+/** Four members are silent, two of them are suspected, and the roll call has just begun. */
+function called(changes: Partial<Scene> = {}): Scene {
+  const scene = Object.assign(new Scene(['w', 'x', 'y', 'z']), changes);
+  scene.node.hear('b', suspect('w'), suspect('x'));
+  scene.run(1_100, () => scene.bursts.length > 0);
+  return scene;
+}
+
+describe('the members that miss a roll call', () => {
+  it.each([
+    ['all relays send a nack', {}, relays],
+    ['most relays send a nack', { nacking: ['b', 'c'] }, ['b', 'c']],
+    ['the nacks come as late as those of Serf agents', { nackMs: 520 }, relays],
+  ])('fail after the shortest timeout if %s', (_, changes, nackedBy) => {
+    const scene = called(changes);
+    scene.run(1_000 + shortestMs);
+    expect(scene.failed).toEqual([]);
+    scene.run(200);
+    expect(scene.failed).toEqual(['w', 'x', 'y', 'z']);
+    for (const { cause } of scene.failures)
+      expect(Reflect.get(cause, 'nackedBy').toSorted()).toEqual(nackedBy);
+    expect(scene.node.engine.stats().measures.suspicionsUnconfirmed).toBe(0);
+  });
+
+  it.each([
+    ['nobody answers', { present: [], nacking: [] }],
+    ['most relays are silent', { nacking: ['b'] }],
+    ['a relay reaches them', { hidden: ['w', 'x', 'y', 'z'] }],
+  ])('keep a long timeout if %s', (_, changes) => {
+    const scene = called(changes);
+    scene.run(2 * shortestMs);
+    expect(scene.failed).toEqual([]);
+  });
+
+  it.each([
+    ['during the probes', 700],
+    ['after the probes', 1_500],
+  ])('keep a long timeout if this process was paused %s', (_, afterMs) => {
+    const scene = called();
+    scene.run(afterMs);
+    scene.node.input({ kind: 'paused', forMs: 1_000 });
+    scene.run(shortestMs + 1_000);
+    expect(scene.failed).toEqual([]);
+  });
+
+  it('are not suspected if they answer the second ping, or announce themselves', () => {
+    const scene = called();
+    scene.present = [...relays, 'y'];
+    scene.run(700);
+    scene.node.hear('b', alive('z', 2));
+    scene.run(700);
+    expect(['y', 'z'].map((name) => scene.node.member(name)?.status)).toEqual(['alive', 'alive']);
+  });
+
+  it('get a whole new timeout if they answer, but their refutation is lost', () => {
+    const scene = called();
+    scene.run(1_200);
+    scene.present = [...relays, 'w', 'x', 'y', 'z'];
+    scene.run(2 * shortestMs);
+    expect(scene.failed).toEqual([]);
+    expect(scene.count('ping', 'y')).toBeLessThan(10);
+  });
+
+  it('get their accusation with each ping, and a dozen times more until they refute', () => {
+    const scene = called();
+    const [ping, next] = scene.sent.filter(({ to }) => to.ip === addressOf('w').ip).slice(-2);
+    expect([ping?.message.kind, next?.message]).toEqual(['ping', { ...suspect('w'), from: 'a' }]);
+    scene.run(1_200);
+    scene.node.hear('z', alive('z', 2));
+    scene.present = [...relays, 'z'];
+    scene.sent.length = 0;
+    scene.run(shortestMs);
+    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(12);
+    expect(scene.count('suspect', 'z', 'z')).toBe(0);
+  });
+
+  it('get no confirmation by gossip if they are suspected already', () => {
+    const scene = called();
+    scene.run(1_500);
+    const accused = scene.sent.flatMap(({ to, message }) =>
+      message.kind === 'suspect' && message.from === 'a' && to.ip !== addressOf(message.node).ip
+        ? [message.node]
+        : [],
+    );
+    expect(new Set(accused)).toEqual(new Set(['y', 'z']));
+  });
+
+  it('are probed through the relays only once, although the rounds go on', () => {
+    const scene = new Scene(many(8), ['b']);
+    scene.run(9_000);
+    expect(scene.failed).toEqual(many(8));
+    expect(Math.min(...many(8).map((name) => scene.count('indirect-ping', name, 'b')))).toBe(1);
+  });
+});
+
+describe('a node', () => {
+  it('leaves a single silent member to SWIM, also if no nack comes in time', () => {
+    const scene = Object.assign(new Scene(['z']), { nackMs: 520 });
+    scene.run(10_000);
+    expect(scene.bursts).not.toEqual([]);
+    expect(scene.failed).toEqual([]);
+  });
+
+  it.each([
+    { members: 20, suspects: 1, isCalled: false },
+    { members: 20, suspects: 2, isCalled: true },
+    { members: 199, suspects: 9, isCalled: false },
+    { members: 199, suspects: 10, isCalled: true },
+  ])('with $suspects suspects among $members peers calls the roll: $isCalled', (row) => {
+    const scene = new Scene([], many(row.members));
+    scene.node.hear('b', ...many(row.suspects).map(suspect));
+    scene.run(1_500);
+    expect(scene.bursts.length > 0).toBe(row.isCalled);
+  });
+
+  it('asks a large cluster in rounds of equal size, and then pauses', () => {
+    const scene = new Scene([], many(210));
+    scene.node.hear('b', ...many(11).map(suspect));
+    scene.run(7_000);
+    const rounds = scene.bursts.filter((count) => count > 20);
+    expect(rounds).toHaveLength(3);
+    expect(Math.max(...rounds)).toBeLessThanOrEqual(rollCallMembersMax);
+    expect(many(210).filter((name) => scene.count('ping', name) === 0)).toEqual([]);
+  });
+
+  it('that reaches nobody asks all members once, opens no connections to them, and then asks samples', () => {
+    const scene = Object.assign(new Scene(many(99), []), { nacking: [] });
+    scene.node.advance(4_500);
+    expect(new Set(scene.node.sentOf('ping').map(({ node }) => node)).size).toBe(99);
+    expect(scene.node.exchanges().length).toBeLessThan(4);
+    scene.node.clear();
+    scene.run(12_000);
+    expect(Math.max(...scene.bursts)).toBeLessThan(15);
+  });
+});
