@@ -62,14 +62,14 @@ export class GroupCheck {
 
   /** Called when a tether has closed in the way in which a kernel closes those of a dead process. */
   tetherEnded(ctx: DetectionScope, peer: string): void {
-    this.#deaths.witnessed(ctx, peer);
+    this.#deaths.sawEnd(ctx, peer);
     // A single death needs no more than its own check.
     if (this.#unwatched(ctx).some(({ name }) => !this.#deathChecks.hasOwn(name))) this.#start(ctx);
   }
 
   /** The member that answered the last check may have ended since, or may have turned out to be a Serf agent. */
   tetherRefused(ctx: DetectionScope): void {
-    if (this.#deaths.isWitness(ctx)) this.#start(ctx);
+    if (this.#deaths.hasJustSeenEnd(ctx)) this.#start(ctx);
   }
 
   /** Discards the results so far, because this process was suspended and may have missed acks. */
@@ -90,7 +90,7 @@ export class GroupCheck {
     if (last !== undefined && this.#hasEndedAfter(ctx, check, last))
       this.#declare(ctx, check, refusing);
     // The news from the other end of the group may still be on its way.
-    if (refusing.length > 0 && this.#deaths.isWitness(ctx)) this.#isOutdated = true;
+    if (refusing.length > 0 && this.#deaths.hasJustSeenEnd(ctx)) this.#isOutdated = true;
     // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
     const hasDeaths = check.targets.some(({ member }) => !isLivePeer(ctx, member.name));
     cutAt(ctx, check, 0);
@@ -131,13 +131,13 @@ export class GroupCheck {
 
   /** Whether so many members in a row after `last` were seen to end that no open tether can lead past them. */
   #hasEndedAfter(ctx: DetectionScope, { bound }: Check, last: Member): boolean {
-    const seen = new Set(this.#deaths.seen(ctx));
+    const ended = new Set(this.#deaths.failedWithoutSuspicion(ctx));
     const bounds = new Set([bound, ...this.#tethers.names]);
-    const names = namesUpTo(ctx, [...this.#candidates(ctx), ...seen], bounds);
+    const names = namesUpTo(ctx, [...this.#candidates(ctx), ...ended], bounds);
     if (!names.includes(last.name)) return false;
     let inRow = 0;
     for (const name of names.slice(names.indexOf(last.name))) {
-      inRow = seen.has(name) ? inRow + 1 : 0;
+      inRow = ended.has(name) ? inRow + 1 : 0;
       if (inRow === tethersDialled) return true;
     }
     return false;
@@ -149,7 +149,7 @@ export class GroupCheck {
     const cause = { kind: 'process-gone', witnesses: [from], checkedForMs } as const;
     for (const { member } of dead) {
       const { name: node, incarnation } = member;
-      this.#deaths.witnessed(ctx, node);
+      this.#deaths.sawEnd(ctx, node);
       this.#deaths.declare(ctx, { kind: 'dead', incarnation, node, from }, cause);
       this.#reconnects.add(ctx, node);
     }

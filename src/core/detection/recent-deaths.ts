@@ -28,46 +28,51 @@ export const recentMs = 10_000;
 const sendEveryMs = 400;
 
 /** The check of a group needs the verdict from its far end, so that verdict must not be lost. */
-const ownTransmits = 3;
+const awaitedTransmits = 3;
 
 interface Death {
   readonly dead: Dead;
   readonly at: number;
-  /** Whether a closed connection has led to the verdict. One that follows a suspicion may be the result of a cut. */
-  readonly isSeen: boolean;
+  /** A verdict that follows a suspicion may be the result of a cut. Any other follows a closed connection. */
+  readonly wasSuspected: boolean;
 }
 
 export class RecentDeaths {
   readonly #deaths = new BoundedMap<string, Death>(deathsMax);
   /** The members that this node has seen end, and whose verdicts are still to come. */
-  readonly #witnessed = new BoundedMap<string, true>(groupMax);
-  #witnessedAt = -Infinity;
+  readonly #awaitingVerdict = new BoundedMap<string, true>(groupMax);
+  #lastSawEndAt = -Infinity;
   #sentAt = -Infinity;
   #transmitsLeft = 0;
 
   /** Records that this node has itself seen a process end. */
-  witnessed(ctx: DetectionScope, name: string): void {
-    this.#witnessed.set(name, true);
-    this.#witnessedAt = ctx.now;
+  sawEnd(ctx: DetectionScope, name: string): void {
+    this.#awaitingVerdict.set(name, true);
+    this.#lastSawEndAt = ctx.now;
   }
 
-  isWitness(ctx: DetectionScope): boolean {
-    return ctx.now - this.#witnessedAt <= recentMs;
+  hasJustSeenEnd(ctx: DetectionScope): boolean {
+    return ctx.now - this.#lastSawEndAt <= recentMs;
   }
 
   /** Applies the verdict on a member whose port has refused this node's connection. */
   declare(ctx: DetectionScope, dead: Dead, cause: Cause): void {
     // A member whose witnesses die too becomes suspect first. The registry must not mistake that for a cut.
-    const isSuspect = cause.kind === 'gossip' && ctx.members.get(dead.node)?.status === 'suspect';
-    applyDead(ctx, dead, isSuspect && this.isWitness(ctx) ? { ...cause, wasRefused: true } : cause);
-    const isOwn = this.#witnessed.delete(dead.node);
-    this.#deaths.set(dead.node, { dead, at: ctx.now, isSeen: !isSuspect });
-    if (!this.isWitness(ctx)) return;
+    const wasSuspected =
+      cause.kind === 'gossip' && ctx.members.get(dead.node)?.status === 'suspect';
+    applyDead(
+      ctx,
+      dead,
+      wasSuspected && this.hasJustSeenEnd(ctx) ? { ...cause, wasRefused: true } : cause,
+    );
+    const wasAwaited = this.#awaitingVerdict.delete(dead.node);
+    this.#deaths.set(dead.node, { dead, at: ctx.now, wasSuspected });
+    if (!this.hasJustSeenEnd(ctx)) return;
     // In a large cluster, hundreds of witnesses would each pass on every verdict.
-    if (!isOwn && ctx.census.live > groupMax) return;
+    if (!wasAwaited && ctx.census.live > groupMax) return;
     if (this.#recent(ctx).length < 2) return;
     if (this.#transmitsLeft === 0) this.#arm(ctx);
-    this.#transmitsLeft = Math.max(this.#transmitsLeft, isOwn ? ownTransmits : 1);
+    this.#transmitsLeft = Math.max(this.#transmitsLeft, wasAwaited ? awaitedTransmits : 1);
   }
 
   /** Called by the timer. It sends other nodes' verdicts too, because their authors may have died since. */
@@ -82,8 +87,8 @@ export class RecentDeaths {
   }
 
   /** The members that this node or another has recently seen end. */
-  seen(ctx: DetectionScope): readonly string[] {
-    return this.#recent(ctx).flatMap(({ dead, isSeen }) => (isSeen ? [dead.node] : []));
+  failedWithoutSuspicion(ctx: DetectionScope): readonly string[] {
+    return this.#recent(ctx).flatMap(({ dead, wasSuspected }) => (wasSuspected ? [] : [dead.node]));
   }
 
   #arm(ctx: DetectionScope): void {
