@@ -10,7 +10,7 @@ import { epochJumpMax } from '../../catalogue/catalogue.ts';
 import { epochMax, isAhead } from '../../catalogue/order.ts';
 import type { CatalogueVersion } from '../../catalogue/order.ts';
 import type { OwnChange } from '../../catalogue/owner-log.ts';
-import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import { TokenBucket } from '../../model/token-bucket.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import { raisingHelps } from '../../model/highest-limits.ts';
 import { optionName } from '../../model/option-name.ts';

@@ -3,7 +3,7 @@
 import { Catalogue } from '../../catalogue/catalogue.ts';
 import { PendingPushes } from '../../catalogue/pending-pushes.ts';
 import type { CatalogueStart } from '../../catalogue/settings.ts';
-import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import { TokenBucket } from '../../model/token-bucket.ts';
 import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';

@@ -5,7 +5,7 @@
  * detects all other failures.
  */
 
-import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import { TokenBucket } from '../../model/token-bucket.ts';
 import type { Cause } from '../../model/fact.ts';
 import { secondAttemptMs } from '../../model/refusal-report.ts';
 import type { RefusalReport } from '../../model/refusal-report.ts';

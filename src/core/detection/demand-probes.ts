@@ -8,7 +8,7 @@
  * member as failed.
  */
 
-import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import { TokenBucket } from '../../model/token-bucket.ts';
 import type { Member } from '../../model/member.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
