@@ -104,5 +104,11 @@ export const releases: readonly TestedRelease[] = [
       assertsWrongResult: ['has the hash that was recorded'],
     },
   },
-  { version: '0.9.0', leftOut: {} },
+  {
+    version: '0.9.0',
+    leftOut: {
+      // The hash covers a run in which several members are silent, and are found only one at a time.
+      assertsWrongResult: ['has the hash that was recorded'],
+    },
+  },
 ];

@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 32bff6d7736e4e70",
-        "seed 20260801: 40b64eb23b10b176",
-        "seed 4294967295: 9d8a9bc7d765fe93",
+        "seed 1: 1849a804b94668b3",
+        "seed 20260801: a388f1916274ea85",
+        "seed 4294967295: c07dd6fa9e642fe5",
       ]
     `);
   });

@@ -86,9 +86,10 @@ export class RollCall {
   }
 
   #wantsAll(ctx: DetectionScope): boolean {
-    const { probeIntervalMs, actsAtOnce } = ctx.options;
-    if (actsAtOnce === true || ctx.now - this.#askedAllAt < pauseIntervals * probeIntervalMs)
-      return false;
+    const { probeIntervalMs, actsAtOnce, indirectChecks } = ctx.options;
+    // Without relays, a roll call could confirm nothing.
+    if (actsAtOnce === true || indirectChecks === 0) return false;
+    if (ctx.now - this.#askedAllAt < pauseIntervals * probeIntervalMs) return false;
     // A few survivors hear of no suspicions, and must first find each other. A lasting cut needs that search only once.
     const { badRounds } = this.#selfCheck;
     if (badRounds > 0 && badRounds <= pauseIntervals) return true;
