@@ -5,6 +5,7 @@ const topics = {
   Convergence: ['cluster/convergence', 'ordering/any-order', 'cluster/seeds', 'subscribers'],
   'Lamport times and conflicts': ['ordering/lamport-conflicts', 'ordering/lamport'],
   'Failure detection and recovery': [
+    'cluster/lost-machines',
     'cluster/sick-machines',
     'membership/suspicion',
     'ordering/refutation',

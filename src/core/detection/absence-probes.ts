@@ -39,8 +39,8 @@ export class AbsenceProbes {
     const { probeIntervalMs, probeTimeoutMs } = ctx.options;
     const distanceMs = Math.max(...relays.map((name) => ctx.roundTrips.ackMs(name)));
     const nackMs = nackTimeouts * probeTimeoutMs + distanceMs;
-    // The ping over TCP gets at least as much time as in a regular probe.
-    const deadlineAt = ctx.now + Math.max(nackMs, probeIntervalMs - probeTimeoutMs);
+    // A direct ack counts until the round of the roll call ends.
+    const deadlineAt = ctx.now + Math.max(nackMs, probeIntervalMs / 2);
     for (const target of targets) {
       const { name } = target;
       const isKnown = this.#byName.has(name) || ctx.suspicions.get(name)?.absence !== undefined;

@@ -61,7 +61,7 @@ export class Prober {
     this.#isOverdue = true;
     // An unhealthy node extends its probes by several intervals. The check of its connection does not wait that long.
     const isLong = ctx.now >= probe.startedAt + ctx.options.probeIntervalMs;
-    if (isLong && missesMostNacks(probe)) this.#onSilence(ctx);
+    if (isLong && missesManyNacks(probe)) this.#onSilence(ctx);
   }
 
   /** Pings the target through other members and over TCP, because the direct ack is overdue. */
@@ -106,7 +106,7 @@ export class Prober {
     const { name, incarnation } = probe.target;
     const from = ctx.options.name;
     this.#finish(ctx);
-    if (missesMostNacks(probe)) this.#onSilence(ctx);
+    if (missesManyNacks(probe)) this.#onSilence(ctx);
     applySuspect(
       ctx,
       { kind: 'suspect', incarnation, node: name, from },
@@ -155,9 +155,9 @@ export class Prober {
   }
 }
 
-function missesMostNacks({ relays }: Probe): boolean {
+function missesManyNacks({ relays }: Probe): boolean {
   const missing = relays.filter(({ sendsNacks, nacked }) => sendsNacks && !nacked);
-  return missing.length > relays.length / 2;
+  return missing.length > 0 && missing.length >= relays.length / 2;
 }
 
 /** Creates the state for a probe that starts now. */

@@ -7,9 +7,9 @@ import { cases } from '../../support/cases.ts';
 import { msUntilFailed } from '../../support/lost-machines.ts';
 import type { Loss } from '../../support/lost-machines.ts';
 
-/** SWIM probes in random order, so even the time for one machine varies by seconds. Small clusters vary most. */
+/** SWIM probes in random order, so even the time for one machine varies by seconds. It is also the cheapest to repeat. */
 function meanMs(loss: Loss): number {
-  const runs = Math.ceil(200 / loss.nodes);
+  const runs = Math.ceil((loss.lost === 1 ? 600 : 200) / loss.nodes);
   const times = Array.from({ length: runs }, (_, at) =>
     msUntilFailed({ ...loss, seed: loss.seed + at }),
   );
@@ -29,6 +29,10 @@ it.each(['lan', 'wan', 'local'] as const)(
       const oneMs = meanMs({ seed, nodes, profile, lost: 1 });
       expect(meanMs({ seed, nodes, profile, lost })).toBeLessThanOrEqual(1.5 * oneMs);
     });
-    fc.assert(property, { numRuns: cases(10), unbiased: true });
+    // With two of four, only one of a probe's two relays is silent.
+    const examples: [{ seed: number; nodes: number; percent: number }][] = [
+      [{ seed: 1, nodes: 4, percent: 0 }],
+    ];
+    fc.assert(property, { numRuns: 1 + cases(10), unbiased: true, examples });
   },
 );
