@@ -8,7 +8,6 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Member } from '../model/member.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
-import { remindAbsent } from './detection/absence-probes.ts';
 import { AccusationReplies } from './membership/accusation-replies.ts';
 import { Announcements } from './membership/announcements.ts';
 import { CatalogueSync } from './catalogue/sync.ts';
@@ -49,6 +48,7 @@ import { oldEventsOf, Rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
 import { RecentDeaths } from './detection/recent-deaths.ts';
+import { repeatAccusation } from './detection/repeated-accusations.ts';
 import { resume } from './resume.ts';
 import { RollCall } from './detection/roll-call.ts';
 import { ignoredBefore } from './start-times.ts';
@@ -281,7 +281,8 @@ export class Engine {
       case 'verify-suspect':
         return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
       case 'absence':
-        return remindAbsent(ctx, timer.name, timer.since);
+        if (!repeatAccusation(ctx, timer)) this.#groupReconnects.add(ctx, timer.name);
+        return;
       case 'roll-call':
         return this.#rollCall.due(ctx);
       case 'stay':

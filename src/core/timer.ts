@@ -34,8 +34,14 @@ export type Timer =
   | { readonly kind: 'verify-suspect'; readonly name: string; readonly incarnation: number }
   /** Time for the next step of a roll call. */
   | { readonly kind: 'roll-call' }
-  /** Time to tell a member again that it has missed a roll call. Ignored if that absence has ended. */
-  | { readonly kind: 'absence'; readonly name: string; readonly since: number }
+  /** Time to repeat the accusation of a member that missed a roll call at the time `since`. */
+  | {
+      readonly kind: 'absence';
+      readonly name: string;
+      readonly since: number;
+      readonly relays: readonly string[];
+      readonly repeats: number;
+    }
   /** Time to refute a leave intent about this node. */
   | { readonly kind: 'stay' }
   | { readonly kind: 'gossip' }

@@ -70,6 +70,15 @@ it.each([1, 4, 20])(
   },
 );
 
+it('two halves that have failed each other meet again within a second of the cut', () => {
+  const sim = settled(12, 1);
+  sim.faults.isolate([...sim.nodes.keys()].slice(6));
+  sim.run(15_000);
+  expect(failuresIn(sim)).toBe(12 * 6);
+  sim.faults.heal();
+  expect(sim.runUntilConverged({ everyMs: 100 })).toBeLessThanOrEqual(1_000);
+});
+
 it('the survivors become quiet again', () => {
   const sim = settled(20, 1);
   for (const { id } of sim.liveNodes.slice(3)) sim.crash(id, { host: true });

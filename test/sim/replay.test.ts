@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 1849a804b94668b3",
-        "seed 20260801: a388f1916274ea85",
-        "seed 4294967295: c07dd6fa9e642fe5",
+        "seed 1: 3f05c4a591d62f45",
+        "seed 20260801: 629b70bfc23768bd",
+        "seed 4294967295: 63704a5f4cc1c3b6",
       ]
     `);
   });

@@ -8,7 +8,6 @@ import type { Member } from '../../model/member.ts';
 import { applySuspect } from '../membership/nodes.ts';
 import type { DetectionScope } from '../scopes.ts';
 import {
-  accuse,
   closeProbe,
   isUnchanged,
   newProbe,
@@ -17,10 +16,8 @@ import {
   takeNack,
 } from './prober.ts';
 import type { Probe } from './prober.ts';
+import { repeatAccusation } from './repeated-accusations.ts';
 import type { Suspicion } from './suspicions.ts';
-
-/** How often an absent member is told. Under heavy packet loss, a live member needs that many chances to refute. */
-const reminders = 12;
 
 /** The wait for nacks, in probe timeouts. A Serf agent sends its nack only after a whole one. */
 const nackTimeouts = 1.2;
@@ -48,7 +45,7 @@ export class AbsenceProbes {
       const sequence = ctx.pings.open('roll-call', {
         acked: () => this.end(ctx, name),
         nacked: (from) => takeNack(probe, from),
-        due: () => this.#due(ctx, probe),
+        due: () => this.#due(ctx, probe, relays),
       });
       const probe: Probe = { ...newProbe(ctx, target, sequence), deadlineAt };
       this.#byName.set(name, probe);
@@ -68,7 +65,7 @@ export class AbsenceProbes {
     for (const name of this.#byName.keys()) this.end(ctx, name);
   }
 
-  #due(ctx: DetectionScope, probe: Probe): void {
+  #due(ctx: DetectionScope, probe: Probe, relays: readonly string[]): void {
     const { name: node, incarnation } = probe.target;
     this.end(ctx, node);
     const nackedBy = probe.relays.filter(({ nacked }) => nacked).map(({ name }) => name);
@@ -79,15 +76,7 @@ export class AbsenceProbes {
       applySuspect(ctx, suspect, { kind: 'probe', report: reportOf(ctx, probe) });
     }
     ctx.suspicions.confirmAbsence(ctx, ctx.suspicions.get(node) as Suspicion, nackedBy);
-    remindAbsent(ctx, node, ctx.now);
+    repeatAccusation(ctx, { kind: 'absence', name: node, since: ctx.now, relays, repeats: 0 });
     this.#onAbsence(ctx);
   }
-}
-
-/** Sends a member its accusation, again and again until the absence that began at `since` ends. */
-export function remindAbsent(ctx: DetectionScope, name: string, since: number): void {
-  const suspicion = ctx.suspicions.get(name);
-  if (suspicion?.absence?.at !== since) return;
-  accuse(ctx, suspicion);
-  ctx.arm(suspicion.minMs / reminders, { kind: 'absence', name, since });
 }

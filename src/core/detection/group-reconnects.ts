@@ -1,6 +1,6 @@
 /**
- * Keeps looking for the members that the check of a group has declared failed. Nobody saw them end, so a firewall may
- * only have cut them off (docs/internals/adr/0011). The regular reconnects would then take many seconds to find them.
+ * Keeps looking for the members that have failed in the check of a group, or after a roll call. Nobody saw them end, so
+ * they may only be cut off (docs/internals/adr/0011). The regular reconnects would then take many seconds to find them.
  */
 
 import { reconnectByPing } from '../membership/failed-members.ts';

@@ -32,7 +32,9 @@ const suspectedShare = 0.05;
 const pauseIntervals = 5;
 
 interface Round {
-  readonly answered: string[];
+  readonly asked: number;
+  /** A sample gives no verdict, because it can miss the only members that reach both sides of a firewall. */
+  readonly isSample: boolean;
   /** The members that have not answered yet, keyed by the sequence number of their ping. */
   readonly silent: Map<number, Member>;
   isSecondHalf: boolean;
@@ -44,6 +46,8 @@ export class RollCall {
   #round: Round | undefined;
   /** While all members are being asked: those that wait for a later round. */
   #unasked: string[] = [];
+  /** The members that have answered in the latest rounds that asked all. */
+  #relays: string[] = [];
   #askedAllAt = -Infinity;
   /** The member that answered last. Each round asks it again, because a round can miss the few that are reachable. */
   #lastHeard: string | undefined;
@@ -69,27 +73,31 @@ export class RollCall {
   due(ctx: DetectionScope): void {
     const round = this.#round;
     if (round === undefined) return;
-    const { answered, silent } = round;
+    const { asked, isSample, silent } = round;
     if (!round.isSecondHalf) {
       round.isSecondHalf = true;
       pingSilent(ctx, round);
-      if (silent.size < silentMin || ctx.options.actsAtOnce === true) return;
-      return this.#absenceProbes.start(ctx, silent.values(), answered);
+      if (isSample || silent.size < silentMin) return;
+      return this.#absenceProbes.start(ctx, silent.values(), this.#relays);
     }
     this.#round = undefined;
     for (const sequence of silent.keys()) ctx.pings.close(sequence);
     if (ctx.localState !== 'alive') return;
-    this.#selfCheck.roundEnded(ctx, answered.length + silent.size, answered.length);
+    this.#selfCheck.roundEnded(ctx, asked, asked - silent.size);
     if (this.#unasked.length > 0 || this.#wantsAll(ctx) || this.#selfCheck.needsRound(ctx)) {
       this.#startRound(ctx);
     }
   }
 
-  #wantsAll(ctx: DetectionScope): boolean {
+  #mayAskAll(ctx: DetectionScope): boolean {
     const { probeIntervalMs, actsAtOnce, indirectChecks } = ctx.options;
     // Without relays, a roll call could confirm nothing.
     if (actsAtOnce === true || indirectChecks === 0) return false;
-    if (ctx.now - this.#askedAllAt < pauseIntervals * probeIntervalMs) return false;
+    return ctx.now - this.#askedAllAt >= pauseIntervals * probeIntervalMs;
+  }
+
+  #wantsAll(ctx: DetectionScope): boolean {
+    if (!this.#mayAskAll(ctx)) return false;
     // A few survivors hear of no suspicions, and must first find each other. A lasting cut needs that search only once.
     const { badRounds } = this.#selfCheck;
     if (badRounds > 0 && badRounds <= pauseIntervals) return true;
@@ -97,26 +105,27 @@ export class RollCall {
   }
 
   #startRound(ctx: DetectionScope): void {
-    const round: Round = { answered: [], silent: new Map(), isSecondHalf: false };
-    for (const name of this.#nextNames(ctx)) {
+    const isAsked = (name: string): boolean => this.#selfCheck.counts(ctx, name);
+    const fitsSample = ctx.roster.size - 1 <= sampleMembers;
+    if (fitsSample ? this.#mayAskAll(ctx) : this.#wantsAll(ctx)) {
+      this.#unasked = shuffle(ctx.roster.names.filter(isAsked), ctx.random);
+      this.#relays = [];
+    }
+    const isSample = this.#unasked.length === 0;
+    const names = isSample
+      ? sample(ctx.roster.names, sampleMembers, ctx.random, isAsked)
+      : this.#takeUnasked(ctx).filter(isAsked);
+    const last = this.#lastHeard;
+    if (last !== undefined && isAsked(last) && !names.includes(last))
+      names[isSample ? 0 : names.length] = last;
+    const round: Round = { asked: names.length, isSample, silent: new Map(), isSecondHalf: false };
+    for (const name of names) {
       const member = ctx.members.get(name) as Member;
       const acked = ({ sequence }: Ack): void => this.#acked(ctx, round, member, sequence);
       round.silent.set(ctx.pings.open('roll-call', { acked }), member);
     }
     this.#round = round;
     pingSilent(ctx, round);
-  }
-
-  #nextNames(ctx: DetectionScope): readonly string[] {
-    const isAsked = (name: string): boolean => this.#selfCheck.counts(ctx, name);
-    if (this.#wantsAll(ctx)) this.#unasked = shuffle(ctx.roster.names.filter(isAsked), ctx.random);
-    const isSample = this.#unasked.length === 0;
-    const names = isSample
-      ? sample(ctx.roster.names, sampleMembers, ctx.random, isAsked)
-      : this.#takeUnasked(ctx).filter(isAsked);
-    const last = this.#lastHeard;
-    if (last === undefined || !isAsked(last) || names.includes(last)) return names;
-    return [last, ...(isSample ? names.slice(1) : names)];
   }
 
   /** The rounds are of equal size, because a small last one would mislead the self-check. */
@@ -131,7 +140,7 @@ export class RollCall {
   #acked(ctx: DetectionScope, round: Round, member: Member, sequence: number): void {
     ctx.pings.close(sequence);
     round.silent.delete(sequence);
-    round.answered.push(member.name);
+    if (!round.isSample && !this.#relays.includes(member.name)) this.#relays.push(member.name);
     this.#lastHeard = member.name;
     this.#absenceProbes.end(ctx, member.name);
     // This node might have accused the member during a cut. Only the member's refutation can undo that.

@@ -136,7 +136,7 @@ describe('the members that miss a roll call', () => {
     expect(scene.count('ping', 'y')).toBeLessThan(10);
   });
 
-  it('get their accusation with each ping, and a dozen times more until they refute', () => {
+  it('get their accusation with each ping, and then again and again until they refute', () => {
     const scene = called();
     const [ping, next] = scene.sent.filter(({ to }) => to.ip === addressOf('w').ip).slice(-2);
     expect([ping?.message.kind, next?.message]).toEqual(['ping', { ...suspect('w'), from: 'a' }]);
@@ -145,8 +145,17 @@ describe('the members that miss a roll call', () => {
     scene.present = [...relays, 'z'];
     scene.sent.length = 0;
     scene.run(shortestMs);
-    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(12);
+    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(9);
     expect(scene.count('suspect', 'z', 'z')).toBe(0);
+  });
+
+  it('are accused at the relays too, after the gossip about them has ended', () => {
+    const scene = called();
+    scene.run(4_200);
+    scene.sent.length = 0;
+    scene.run(700);
+    const accusation = { to: expect.toBeOneOf(relays.map(addressOf)), message: suspect('w') };
+    expect(scene.sent).toContainEqual(expect.objectContaining(accusation));
   });
 
   it('get no confirmation by gossip if they are suspected already', () => {
@@ -161,10 +170,10 @@ describe('the members that miss a roll call', () => {
   });
 
   it('are probed through the relays only once, although the rounds go on', () => {
-    const scene = new Scene(many(8), ['b']);
-    scene.run(9_000);
-    expect(scene.failed).toEqual(many(8));
-    expect(Math.min(...many(8).map((name) => scene.count('indirect-ping', name, 'b')))).toBe(1);
+    const scene = new Scene(many(40), ['b']);
+    scene.run(13_000);
+    expect(scene.failed).toEqual(many(40).toSorted());
+    expect(Math.min(...many(40).map((name) => scene.count('indirect-ping', name, 'b')))).toBe(1);
   });
 });
 
@@ -196,6 +205,13 @@ describe('a node', () => {
     expect(rounds).toHaveLength(3);
     expect(Math.max(...rounds)).toBeLessThanOrEqual(rollCallMembersMax);
     expect(many(210).filter((name) => scene.count('ping', name) === 0)).toEqual([]);
+  });
+
+  it('that reaches only one member probes the others through it only when it asks all', () => {
+    const scene = Object.assign(new Scene(many(30), ['b']), { hidden: many(30) });
+    scene.run(9_000);
+    const requests = scene.sent.filter(({ message }) => message.kind === 'indirect-ping');
+    expect(requests.filter(({ to }) => to.ip === addressOf('b').ip).length).toBeLessThan(40);
   });
 
   it('that reaches nobody asks all members once, opens no connections to them, and then asks samples', () => {

@@ -1,0 +1,33 @@
+/**
+ * Gives a member that has missed a roll call many chances to refute its suspicion. Gossip is not enough for that,
+ * because most of it may go to members that this node cannot reach.
+ */
+
+import { randomInteger } from '../../model/random.ts';
+import { sendMessages } from '../gossip/gossip.ts';
+import type { DetectionScope } from '../scopes.ts';
+import type { Timer } from '../timer.ts';
+
+/** The number of repeats within the shortest suspicion timeout. Heavy packet loss needs that many. */
+const repeatsPerTimeout = 12;
+
+/**
+ * Sends the accusation alternately to a relay and to the member. Behind a firewall, only a relay can pass it on, and
+ * answer with the refutation. Returns false if the absence has ended.
+ */
+export function repeatAccusation(
+  ctx: DetectionScope,
+  timer: Extract<Timer, { kind: 'absence' }>,
+): boolean {
+  const { name: node, since, relays, repeats } = timer;
+  const suspicion = ctx.suspicions.get(node);
+  if (suspicion?.absence?.at !== since) return false;
+  const { incarnation, accusers, minMs } = suspicion;
+  const relay = repeats % 2 === 0 ? relays[randomInteger(ctx.random, relays.length)] : undefined;
+  const to = ctx.members.get(relay ?? node);
+  // With this node's name, the message could count as a confirmation.
+  const accusation = { kind: 'suspect', incarnation, node, from: accusers[0] as string } as const;
+  if (to !== undefined) sendMessages(ctx, to, [ctx.codec.encode(accusation)]);
+  ctx.arm(minMs / repeatsPerTimeout, { ...timer, repeats: repeats + 1 });
+  return true;
+}
