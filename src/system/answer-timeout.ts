@@ -6,8 +6,14 @@
 import { timerDelay } from '../model/timer.ts';
 import { inNextTurn } from './next-turn.ts';
 
-/** A timer that is later than this shows that the process was paused. */
+/** A timer that is later than this shows that the process was paused or busy. */
 const lateMsMax = 250;
+
+/**
+ * A late timer that was set less than this long ago shows a busy process, which reads its sockets between its tasks.
+ * CPU time cannot tell busy from frozen: a call such as `execSync` uses none.
+ */
+const pauseMsMin = 3_000;
 
 /** Maximum time by which a pause extends the timeout. It is short, because connections often die during a pause. */
 const extensionMsMax = 1_000;
@@ -46,9 +52,10 @@ export function answerTimeout(
 ): () => void {
   let cancel: () => void;
   const wait = (ms: number, extensions: number): void => {
-    const dueAt = timers.now() + ms;
+    const setAt = timers.now();
     cancel = timers.after(ms, () => {
-      if (timers.now() - dueAt <= lateMsMax || extensions === extensionsMax) expire();
+      const wasPaused = timers.now() - setAt > Math.max(ms + lateMsMax, pauseMsMin);
+      if (!wasPaused || extensions === extensionsMax) expire();
       else wait(Math.min(ms, extensionMsMax), extensions + 1);
     });
   };

@@ -75,6 +75,8 @@ describe('a timeout of 10 s', () => {
   it.each([
     ['on time if the process runs', [9_999, 1]],
     ['one second after a thaw', [60_000, 999, 1]],
+    ['one second after a freeze that was only a little longer', [11_000, 999, 1]],
+    ['after one extension if the process is busy', Array<number>(6).fill(2_400)],
     ['at the sixth thaw if the process runs only for moments', Array<number>(6).fill(60_000)],
   ])('expires %s', async (_, steps) => {
     const expire = vi.fn<() => void>();
@@ -95,6 +97,16 @@ describe('a timeout of 10 s', () => {
     expect(expire).not.toHaveBeenCalled();
   });
 });
+
+it.each([900, 2_400])(
+  'a timeout of 500 ms expires after the process was busy for %i ms',
+  async (ms) => {
+    const expire = vi.fn<() => void>();
+    answerTimeout(500, expire);
+    await freeze(ms);
+    expect(expire).toHaveBeenCalledOnce();
+  },
+);
 
 describe('although the process is frozen before each answer', () => {
   it('the RPC client connects and gets its answer', async () => {
