@@ -19,6 +19,8 @@ export class SignalStops {
   readonly #stops = new Set<SignalStop>();
   #stopListening: (() => void) | undefined;
   #isSignalled = false;
+  #onUncaught: ((error: unknown) => void) | undefined;
+  #catching = 0;
 
   static ofProcess(): SignalStops {
     return ((process as { [key]?: SignalStops })[key] ??= new SignalStops());
@@ -36,6 +38,17 @@ export class SignalStops {
       for (const one of Array.from(this.#stops)) one.onSignal(signal, isShared);
     });
     stopEarlier?.();
+  }
+
+  /** Handles uncaught errors until each caller has called the returned function. All share the first listener. */
+  catchUncaught(listener: (error: unknown) => void): () => void {
+    const shared = (this.#onUncaught ??= listener);
+    this.#catching += 1;
+    if (this.#catching === 1) process.on('uncaughtException', shared);
+    return () => {
+      this.#catching -= 1;
+      if (this.#catching === 0) process.off('uncaughtException', shared);
+    };
   }
 
   delete(stop: SignalStop): void {

@@ -71,7 +71,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
 
   const stop = async (): Promise<void> => {
     // An uncaught error would end the process with its requests unanswered, and before `cleanUp`.
-    process.on('uncaughtException', onUncaught);
+    const stopCatching = stops.catchUncaught(onUncaught);
     await stopAndCleanUp(held, cleanUp, timeoutMs);
     // Node.js reports an unhandled rejection only at the end of the turn.
     await nextTurn();
@@ -81,7 +81,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       if (sharedSignal !== undefined) console.error(cutShort(sharedSignal));
       process.exit();
     }
-    process.off('uncaughtException', onUncaught);
+    stopCatching();
   };
   const call: SignalStop = {
     onSignal(signal, isShared) {

@@ -68,6 +68,20 @@ it('SIGTERM still runs the cleanUp of a freed node, and exits with 0', () => {
   expect(output).toBe('freed\ncleaned');
 });
 
+it('twelve stops share one listener for uncaught errors, until the last has ended', () => {
+  const output = run(`
+    const count = () => console.log(process.listenerCount('uncaughtException'));
+    for (let at = 0; at < 11; at += 1) stopOnSignals({ stop: async () => undefined }, { exit: false });
+    const stop = async () => {
+      count();
+      await collect().then(count);
+      void collect().then(count).then(() => process.exit());
+    };
+    stopOnSignals({ stop }, { exit: false });
+    terminate();`);
+  expect(output).toBe('1\n1\n0');
+});
+
 it('SIGTERM still closes the server of a node that was shut down', () => {
   const output = run(`
     const server = createServer().listen(0, '127.0.0.1').on('close', () => console.log('closed'));
