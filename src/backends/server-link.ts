@@ -9,6 +9,7 @@ import { setMaxListeners } from 'node:events';
 import { abortable } from '../node/abort.ts';
 import { backOffMs } from '../model/back-off.ts';
 import { FolkmootError } from '../model/error.ts';
+import { FailureTexts } from '../model/failure-texts.ts';
 import type { Random } from '../model/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/check-result.ts';
@@ -109,12 +110,15 @@ export class ServerLink {
   ): Promise<void> {
     const { now, log, view, writeTimeouts, backend, pause, random } = this.#options;
     const { signal } = this.#closing;
+    const texts = new FailureTexts();
+    let lastReason = '';
     let isOpen = false;
     for (let failures = 0; !signal.aborted; failures += 1) {
       const startedAt = now();
       this.#reason = await this.#runSession(own, () => {
         if (isOpen) log.info({}, `connected to ${backend.product} again`);
         isOpen = true;
+        texts.reset();
         view.current();
         connected();
       });
@@ -125,8 +129,11 @@ export class ServerLink {
       if (isOpen) {
         const text = `The connection to ${backend.product} is lost: ${reason.replace(/[.\s]+$/, '')}. The last known services are kept until the connection is back.`;
         view.lost(text, isRefusal(this.#reason));
-        // Log every failed reconnect, because the reason can change, for example from a timeout to a wrong password.
-        log.warn({ reason }, `the connection to ${backend.product} is lost`);
+        // The reason can change, for example from a timeout to a wrong password.
+        // The logger turns a repeated reason into one reminder a minute.
+        if (texts.shouldLog(reason) || reason === lastReason)
+          log.warn({ reason }, `the connection to ${backend.product} is lost`);
+        lastReason = reason;
       }
       if (now() - startedAt >= steadyMs) failures = 0;
       // Keep the delay short. A restarted server may have lost this registry's entries. Other registries drop those

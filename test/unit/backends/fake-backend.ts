@@ -7,6 +7,7 @@ export class FakeServer {
   readonly entries = new Map<string, Entry>();
   readonly #sinks = new Map<Sink, (error: Error) => void>();
   isDown = false;
+  downText = (): string => 'no connection';
   /** While this is pending, it answers no write. */
   hang: Promise<void> | undefined;
   /** What it refuses, if anything. */
@@ -41,7 +42,7 @@ export class FakeServer {
   connect(): Backend {
     const demandUp = (what: string): void => {
       this.log.push(what);
-      if (this.isDown) throw new Error('no connection');
+      if (this.isDown) throw new Error(this.downText());
     };
     return {
       product: 'Fake',
@@ -74,7 +75,7 @@ export class FakeServer {
         return entries.filter((entry) => !this.entries.has(keyOf(entry)));
       },
       audit: async ({ node, epoch, entries, has }) => {
-        if (this.isDown) throw new Error('no connection');
+        if (this.isDown) throw new Error(this.downText());
         for (const [key, entry] of this.entries) {
           if (entry.node === node && entry.epoch === epoch && !has(entry.record.id))
             this.delete(key);

@@ -17,6 +17,7 @@ import { recordOf } from '../../support/service-record.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeClock } from '../registry/fake-clock.ts';
 import { FakeServer } from './fake-backend.ts';
+import { pass, passUntil } from './pass-time.ts';
 
 const ttlMs = 15_000;
 
@@ -53,23 +54,6 @@ async function open(server: FakeServer, name = 'a'): Promise<Opened> {
 function entryOf(node: string, more: Partial<Entry> = {}): Entry {
   const record = recordOf('log', { address: '10.0.0.9', port: 80 });
   return { node, record, epoch: 1, version: 1, isAlive: true, outputs: [], ...more };
-}
-
-/** Lets time pass until something is so. */
-async function passUntil(clock: FakeClock, check: () => boolean): Promise<void> {
-  await waitFor(() => {
-    if (check()) return true;
-    clock.pass(1_000);
-    return false;
-  });
-}
-
-/** Lets time pass while the server answers. */
-async function pass(clock: FakeClock, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += 500) {
-    clock.pass(500);
-    await new Promise(setImmediate);
-  }
 }
 
 describe('a registry on a server', () => {
@@ -183,6 +167,28 @@ describe('a registry on a server', () => {
     server.fail();
     await pass(clock, 2 * ttlMs);
     expect(registry.resolve('log')).toMatchObject([{ node: 'b', isStale: true }]);
+    await registry.close();
+  });
+
+  it('logs a changing reason for a lost connection less and less often, and reminds of a steady one', async () => {
+    const server = new FakeServer();
+    const { registry, clock, warnings } = await open(server);
+    server.downText = () => `request ${server.log.length} has failed`;
+    server.fail();
+    await pass(clock, 400_000);
+    expect(warnings).toHaveLength(7);
+    server.downText = () => 'wrong password';
+    await pass(clock, 100_000);
+    expect(warnings.slice(7)).toMatchObject([
+      { reason: 'wrong password' },
+      { reason: 'wrong password' },
+    ]);
+    server.isDown = false;
+    await passUntil(clock, () => !registry.freeze.isFrozen);
+    const before = warnings.length;
+    server.fail();
+    await waitFor(() => registry.freeze.isFrozen);
+    expect(warnings).toHaveLength(before + 1);
     await registry.close();
   });
 

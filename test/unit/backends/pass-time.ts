@@ -1,0 +1,21 @@
+/** Advances a fake clock in steps, so that a fake server can answer in between. */
+
+import { waitFor } from '../../support/wait-for.ts';
+import type { FakeClock } from '../registry/fake-clock.ts';
+
+/** Lets time pass until something is so. */
+export async function passUntil(clock: FakeClock, check: () => boolean): Promise<void> {
+  await waitFor(() => {
+    if (check()) return true;
+    clock.pass(1_000);
+    return false;
+  });
+}
+
+/** Lets time pass while the server answers. */
+export async function pass(clock: FakeClock, ms: number): Promise<void> {
+  for (let passed = 0; passed < ms; passed += 500) {
+    clock.pass(500);
+    await new Promise(setImmediate);
+  }
+}
