@@ -4,6 +4,7 @@ import type { Terminal } from './command-context.ts';
 
 const ellipsis = '…';
 const paragraphColumns = 80;
+const betweenNumberAndUnit = String.raw`(?<=\d) (?:ms|s|min|h|d)\b`;
 
 /** Cuts a text that is too long, and ends it with an ellipsis. */
 export function clipped(text: string, width: number): string {
@@ -30,7 +31,7 @@ export function wrapped(text: string, width: number, linesMax: number): readonly
 /** Breaks a text into lines, at spaces where it can. Unlike {@link wrapped}, it drops nothing. */
 export function folded(text: string, width: number): readonly string[] {
   const most = Math.max(1, Math.min(width, text.length));
-  const line = new RegExp(`.{1,${most}}(?: +|$)|.{${most}}`, 'gu');
+  const line = new RegExp(`.{1,${most}}(?!${betweenNumberAndUnit})(?: +|$)|.{${most}}`, 'gu');
   return Array.from(text.matchAll(line), ([part]) => part.trimEnd());
 }
 

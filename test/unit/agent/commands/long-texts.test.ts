@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 
 import { describe, expect, it } from 'vitest';
 
+import { folded } from '../../../../src/agent/commands/wrapped.ts';
 import { openCli } from './cli.ts';
 
 const text = 'The member checkout-7d9f8b6c5d did not answer over UDP. '.repeat(4).trim();
@@ -39,4 +40,12 @@ describe.each([
     expect(out.split(/\s+/)).toEqual(piped.split(/\s+/));
     expect(out.match(/^\S/gm)).toEqual(piped.match(/^\S/gm));
   });
+});
+
+it.each([
+  ['It failed', '39 s ago.'],
+  ['It waited', '39 min.'],
+  ['It tried 39', 'seeds.'],
+])('keeps a number with its unit, and wraps between “%s” and “%s”', (...lines) => {
+  expect(folded(lines.join(' '), 13)).toEqual(lines);
 });
