@@ -5,6 +5,7 @@ import { instanceStatusOf } from '../../model/service-summary.ts';
 import type { CheckOutput, CheckStatus } from '../../model/service.ts';
 import { troubleAgeMs } from '../../model/status-history.ts';
 import type { OutputsAnswer } from '../../model/status-history.ts';
+import { abortable } from '../../node/abort.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { CommandContext } from './command-context.ts';
 import { reasonOf } from './with-agent.ts';
@@ -28,17 +29,32 @@ const ownersAtOnce = 8;
 const answerTimeoutMs = 2_000;
 /** Without this limit, an agent that is cut off from a thousand owners would keep the operator waiting for minutes. */
 const silentOwnersMax = 32;
+/** Maximum time for all requests that fetch only an age. A node in maintenance is often switched off. */
+const agesTimeoutMs = 1_000;
 
 /** Returns the trouble of each record that has one. A failed member runs no checks, and is not asked. */
 export async function fetchTroubles(
   context: CommandContext,
   records: readonly ServiceInstance[],
 ): Promise<ReadonlyMap<ServiceInstance, Trouble>> {
+  const troubled = records.filter((one) => !['failed', 'passing'].includes(instanceStatusOf(one)));
+  const failing = troubled.filter(({ checks }) => checks.some(isFailing));
+  const others = troubled.filter(({ checks }) => !checks.some(isFailing));
+  const [outputs, ages] = await Promise.all([
+    askOwners(context, failing),
+    askOwners(context, others, AbortSignal.timeout(agesTimeoutMs)),
+  ]);
+  return new Map([...outputs, ...ages]);
+}
+
+async function askOwners(
+  context: CommandContext,
+  records: readonly ServiceInstance[],
+  deadline?: AbortSignal,
+): Promise<ReadonlyMap<ServiceInstance, Trouble>> {
   const found = new Map<ServiceInstance, Trouble>();
-  const owners = byOwner(
-    records.filter((record) => !['failed', 'passing'].includes(instanceStatusOf(record))),
-  );
   let silentOwners = 0;
+  const isOver = (): boolean => context.signal.aborted || deadline?.aborted === true;
 
   const giveUp = (owned: readonly ServiceInstance[], error: string): void => {
     for (const record of owned.filter((one) => !found.has(one))) {
@@ -51,13 +67,14 @@ export async function fetchTroubles(
       // The agent answers the requests of a connection in order, so a silent owner would hold up the next one.
       await using client = await context.connect({ responseTimeoutMs: answerTimeoutMs });
       for (const record of owned) {
-        const answer = await client.ask('folkmoot-outputs', { node, id: record.id, history: true });
+        const asked = client.ask('folkmoot-outputs', { node, id: record.id, history: true });
+        const answer = await abortable(asked, deadline);
         // An older agent ignores `history`, and sends only the list.
         const whole = Array.isArray(answer) ? { outputs: answer } : (answer as OutputsAnswer);
         found.set(record, troubleIn(whole, record, Date.now()));
       }
     } catch (error) {
-      if (context.signal.aborted) return;
+      if (isOver()) return;
       silentOwners += 1;
       const late = `${node} did not answer within ${answerTimeoutMs / 1_000} s`;
       giveUp(owned, errorCode(error) === 'ERR_TIMEOUT' ? late : reasonOf(error));
@@ -65,10 +82,10 @@ export async function fetchTroubles(
   };
 
   // The loops share one iterator, so each owner is asked once.
-  const queue = owners.entries();
+  const queue = byOwner(records).entries();
   const work = async (): Promise<void> => {
     for (const [node, owned] of queue) {
-      if (context.signal.aborted) return;
+      if (isOver()) return;
       if (silentOwners < silentOwnersMax) await ask(node, owned);
       else giveUp(owned, `${node} was not asked, because ${silentOwnersMax} others did not answer`);
     }

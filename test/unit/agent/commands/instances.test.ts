@@ -2,10 +2,12 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { Deferred } from '../../../../src/model/deferred.ts';
 import type { CheckOutput } from '../../../../src/model/service.ts';
 import type { OutputsAnswer } from '../../../../src/model/status-history.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fake-registry.ts';
+import { waitFor } from '../../../support/wait-for.ts';
 import { openCli } from './cli.ts';
 
 const critical = { status: 'critical', checks: [{ name: 'http', status: 'critical' }] } as const;
@@ -39,6 +41,10 @@ interface Scene {
 async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {}) {
   const { outputs = async () => [result], columns, outdated = '', failed } = scene;
   const asked: string[] = [];
+  // Only the test ends the time for fetching ages, so that a slow machine loses none.
+  const deadline = new AbortController();
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal);
+  onTestFinished(() => timeout.mockRestore());
   const askOwner = (body: unknown): Promise<unknown> => {
     const { node } = body as { node: string };
     asked.push(node);
@@ -56,7 +62,7 @@ async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {
     ]),
   });
   onTestFinished(() => cli[Symbol.asyncDispose]());
-  return { cli, asked };
+  return { cli, asked, deadline, timeout };
 }
 
 it('lists troubled instances first with their reasons, and asks only their live owners', async () => {
@@ -144,7 +150,7 @@ it('shows ages and changes in a pipe without a new line or column', async () => 
   expect((await (await incident()).run('instances web')).out)
     .toBe(`STATUS    NODE  ADDRESS      WEIGHT
 failed    a     10.0.0.1:80  1
-  member a has failed; for the cause, run: folkmoot why a (failed for 15 min)
+  (failed for 15 min) member a has failed; for the cause, run: folkmoot why a
 critical  b     10.0.0.1:80  1
   check 'http' is critical (checked 0s ago), changed 2 times in 10 min (critical for 4 min 12 s)
     refused
@@ -207,6 +213,33 @@ it('asks eight owners at a time among 1,000 instances, and a silent owner only o
   expect(out.match(/no output: mute did not answer within 2 s/g)).toHaveLength(3);
   expect(out.match(/^ {4}refused$/gm)).toHaveLength(40);
   expect(out.match(/^passing /gm)).toHaveLength(957);
+});
+
+it('gives silent owners in maintenance one second in all, and fetches outputs beside them', async () => {
+  const silent = Array.from({ length: 40 }, (_, at) => on(`n${at}`, { mode: 'maintenance' }));
+  const last = on('z', { ...critical, mode: 'draining' });
+  const answers = new Deferred();
+  const { cli, asked, deadline, timeout } = await agentWith([...silent, last], {
+    outputs: () => answers.promise.then(() => [result]),
+  });
+  const running = cli.run('instances web');
+  await waitFor(() => asked.length >= 9);
+  expect(asked).toContain('z');
+  deadline.abort();
+  answers.resolve();
+  expect((await running).out.match(/refused/g)).toHaveLength(1);
+  expect(asked).toHaveLength(9);
+  expect(timeout).toHaveBeenCalledWith(1_000);
+});
+
+it("ends a piped line with the operator's reason for maintenance", async () => {
+  const history = { status: 'maintenance', ageMs: 7_200_000, changes: [] };
+  const { cli } = await agentWith([on('a', { mode: 'maintenance', maintenanceReason: 'disk' })], {
+    outputs: async () => ({ outputs: [], history }),
+  });
+  expect((await cli.run('instances web')).out).toContain(
+    '\n  (maintenance for 2 h) in maintenance: disk\n',
+  );
 });
 
 it('stops asking when 32 owners have given no output, and still names each failing check', async () => {
