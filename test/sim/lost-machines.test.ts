@@ -79,6 +79,15 @@ it('two halves that have failed each other meet again within a second of the cut
   expect(sim.runUntilConverged({ everyMs: 100 })).toBeLessThanOrEqual(1_000);
 });
 
+it('survivors with a round trip of 300 ms wait for each other’s nacks', () => {
+  const sim = settled(10, 1);
+  sim.faults.network({ delay: { kind: 'uniform', minMs: 145, maxMs: 150 } });
+  sim.run(30_000);
+  for (const { id } of sim.liveNodes.slice(2)) sim.crash(id, { host: true });
+  sim.run(9_000);
+  expect(failuresIn(sim)).toBe(2 * 8);
+});
+
 it('the survivors become quiet again', () => {
   const sim = settled(20, 1);
   for (const { id } of sim.liveNodes.slice(3)) sim.crash(id, { host: true });

@@ -209,9 +209,21 @@ describe('a node', () => {
 
   it('that reaches only one member probes the others through it only when it asks all', () => {
     const scene = Object.assign(new Scene(many(30), ['b']), { hidden: many(30) });
-    scene.run(9_000);
+    scene.node.hear('b', ...many(2).map(suspect));
+    scene.run(5_000);
     const requests = scene.sent.filter(({ message }) => message.kind === 'indirect-ping');
     expect(requests.filter(({ to }) => to.ip === addressOf('b').ip).length).toBeLessThan(40);
+    expect(scene.bursts.length).toBeGreaterThan(6);
+  });
+
+  it('in a small cluster needs only one round, and does not probe the failed members again', () => {
+    const scene = new Scene(many(8), ['b']);
+    scene.run(5_000, () => scene.bursts.length > 0);
+    scene.run(1_200 + shortestMs);
+    expect(scene.failed).toEqual(many(8));
+    scene.sent.length = 0;
+    scene.run(10_000);
+    expect(scene.sent.filter(({ message }) => message.kind === 'indirect-ping')).toEqual([]);
   });
 
   it('that reaches nobody asks all members once, opens no connections to them, and then asks samples', () => {
