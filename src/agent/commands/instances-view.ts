@@ -68,13 +68,10 @@ export function instancesText(
   const [header, ...rows] = table(instances, inRow, terminal?.colour);
   const lines = instances.flatMap((instance, at) => {
     const reasons = [...reasonLines(instance, width, now)];
-    // Scripts count on the lines and columns of a pipe, so there the age joins the first reason.
-    if (terminal === undefined && instance.troubleSince !== null) {
-      const age = `(${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)})`;
-      // The reason for a state can end with a command or an operator's text, which users copy.
-      if (stateReasons(instance).length > 0) reasons[0] = `  ${age} ${reasons[0]?.trimStart()}`;
-      else reasons[0] += ` ${age}`;
-    }
+    // Scripts count on the lines and columns of a pipe, so there the age only follows a failing check. The reason for
+    // a state ends with a command or an operator's text, which scripts take as it is.
+    if (!terminal && instance.troubleSince !== null && stateReasons(instance).length === 0)
+      reasons[0] += ` (${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)})`;
     return [rows[at], ...indented(labelled(instance, below), 2, width), ...reasons];
   });
   const usable = instances.filter(({ isUsable }) => isUsable).length;

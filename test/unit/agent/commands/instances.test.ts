@@ -150,7 +150,7 @@ it('shows ages and changes in a pipe without a new line or column', async () => 
   expect((await (await incident()).run('instances web')).out)
     .toBe(`STATUS    NODE  ADDRESS      WEIGHT
 failed    a     10.0.0.1:80  1
-  (failed for 15 min) member a has failed; for the cause, run: folkmoot why a
+  member a has failed; for the cause, run: folkmoot why a
 critical  b     10.0.0.1:80  1
   check 'http' is critical (checked 0s ago), changed 2 times in 10 min (critical for 4 min 12 s)
     refused
@@ -188,8 +188,8 @@ it.each([
   [3_605_000, '1 h'],
   [187_260_000, '2 d 4 h'],
 ])('shows an age of %i ms as %s', async (ageMs, text) => {
-  const cli = await incident({ failed: [['a', ageMs]] });
-  expect((await cli.run('instances web')).out).toContain(`(failed for ${text})`);
+  const cli = await incident({ columns: 80, failed: [['a', ageMs]] });
+  expect((await cli.run('instances web')).out).toContain(`\nfailed    ${text}  `);
 });
 
 it('asks eight owners at a time among 1,000 instances, and a silent owner only once', async () => {
@@ -232,14 +232,12 @@ it('gives silent owners in maintenance one second in all, and fetches outputs be
   expect(timeout).toHaveBeenCalledWith(1_000);
 });
 
-it("ends a piped line with the operator's reason for maintenance", async () => {
+it("adds nothing to the operator's reason for maintenance in a pipe", async () => {
   const history = { status: 'maintenance', ageMs: 7_200_000, changes: [] };
   const { cli } = await agentWith([on('a', { mode: 'maintenance', maintenanceReason: 'disk' })], {
     outputs: async () => ({ outputs: [], history }),
   });
-  expect((await cli.run('instances web')).out).toContain(
-    '\n  (maintenance for 2 h) in maintenance: disk\n',
-  );
+  expect((await cli.run('instances web')).out).toContain('\n  in maintenance: disk\n');
 });
 
 it('stops asking when 32 owners have given no output, and still names each failing check', async () => {
