@@ -48,7 +48,6 @@ import { oldEventsOf, Rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
 import { RecentDeaths } from './detection/recent-deaths.ts';
-import { repeatAccusation } from './detection/repeated-accusations.ts';
 import { resume } from './resume.ts';
 import { RollCall } from './detection/roll-call.ts';
 import { ignoredBefore } from './start-times.ts';
@@ -62,14 +61,14 @@ const noCoordinates: CoordinateView = new Map();
 
 export class Engine {
   readonly #ctx: Context;
-  readonly #rollCall = new RollCall();
+  readonly #groupReconnects = new GroupReconnects();
+  readonly #rollCall = new RollCall(this.#groupReconnects);
   readonly #prober = new Prober((ctx) => this.#rollCall.start(ctx));
   readonly #demandProbes = new DemandProbes();
   readonly #tethers = new Tethers();
   readonly #recentDeaths = new RecentDeaths();
   readonly #verifications = new Verifications(this.#recentDeaths);
   readonly #deathChecks = new DeathChecks(this.#tethers, this.#recentDeaths);
-  readonly #groupReconnects = new GroupReconnects();
   readonly #groupCheck = new GroupCheck(
     this.#tethers,
     this.#deathChecks,
@@ -268,23 +267,18 @@ export class Engine {
     const ctx = this.#ctx;
     switch (timer.kind) {
       case 'probe':
-        this.#rollCall.consider(ctx);
-        return this.#prober.tick(ctx);
       case 'probe-timeout':
-        return this.#prober.directTimeout(ctx, timer.sequence);
       case 'probe-deadline':
-        return this.#prober.deadline(ctx, timer.sequence);
+        return this.#fireProbe(timer);
       case 'ping':
         return ctx.pings.get(timer.sequence)?.due?.();
       case 'suspicion':
         return this.#verifications.expired(ctx, timer.name, timer.token);
       case 'verify-suspect':
         return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
-      case 'absence':
-        if (!repeatAccusation(ctx, timer)) this.#groupReconnects.add(ctx, timer.name);
-        return;
       case 'roll-call':
-        return this.#rollCall.due(ctx);
+      case 'absence':
+        return this.#rollCall.fire(ctx, timer);
       case 'stay':
         return stay(ctx);
       case 'gossip':
@@ -334,6 +328,14 @@ export class Engine {
       default:
         return timer satisfies never;
     }
+  }
+
+  #fireProbe(timer: Extract<Timer, { kind: `probe${string}` }>): void {
+    const ctx = this.#ctx;
+    if (timer.kind === 'probe-timeout') return this.#prober.directTimeout(ctx, timer.sequence);
+    if (timer.kind === 'probe-deadline') return this.#prober.deadline(ctx, timer.sequence);
+    this.#rollCall.consider(ctx);
+    this.#prober.tick(ctx);
   }
 
   #streamRequest(request: Extract<Input, { kind: 'stream-request' }>): void {

@@ -12,8 +12,11 @@ import type { Ack } from '../../model/message.ts';
 import { sample, shuffle } from '../../model/random.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import type { DetectionScope } from '../scopes.ts';
+import type { Timer } from '../timer.ts';
 import { AbsenceProbes } from './absence-probes.ts';
+import type { GroupReconnects } from './group-reconnects.ts';
 import { accusationOf, accuse, pingFor } from './prober.ts';
+import { repeatAccusation } from './repeated-accusations.ts';
 import { SelfCheck } from './self-check.ts';
 
 /** Number of members in the sample of a roll call. */
@@ -43,6 +46,7 @@ interface Round {
 export class RollCall {
   readonly #selfCheck = new SelfCheck();
   readonly #absenceProbes = new AbsenceProbes((ctx) => this.consider(ctx));
+  readonly #reconnects: GroupReconnects;
   #round: Round | undefined;
   /** While all members are being asked: those that wait for a later round. */
   #unasked: string[] = [];
@@ -51,6 +55,10 @@ export class RollCall {
   #askedAllAt = -Infinity;
   /** The member that answered last. Each round asks it again, because a round can miss the few that are reachable. */
   #lastHeard: string | undefined;
+
+  constructor(reconnects: GroupReconnects) {
+    this.#reconnects = reconnects;
+  }
 
   /** Starts a roll call, unless one is running. */
   start(ctx: DetectionScope): void {
@@ -69,8 +77,14 @@ export class RollCall {
     this.#absenceProbes.abandon(ctx);
   }
 
-  /** Called by the timer, in the middle and at the end of each round. */
-  due(ctx: DetectionScope): void {
+  fire(ctx: DetectionScope, timer: Extract<Timer, { kind: 'roll-call' | 'absence' }>): void {
+    if (timer.kind === 'roll-call') return this.#due(ctx);
+    // The reconnects skip a member whose absence has ended without a failure.
+    if (!repeatAccusation(ctx, timer)) this.#reconnects.add(ctx, timer.name);
+  }
+
+  /** Called in the middle and at the end of each round. */
+  #due(ctx: DetectionScope): void {
     const round = this.#round;
     if (round === undefined) return;
     const { asked, isSample, silent } = round;
