@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 3f05c4a591d62f45",
-        "seed 20260801: 629b70bfc23768bd",
-        "seed 4294967295: 63704a5f4cc1c3b6",
+        "seed 1: 23cf9dd798797acd",
+        "seed 20260801: 2ed0e4fb386e7474",
+        "seed 4294967295: fbf8b017827eeae3",
       ]
     `);
   });

@@ -16,7 +16,7 @@ import {
   takeNack,
 } from './prober.ts';
 import type { Probe } from './prober.ts';
-import { repeatAccusation } from './repeated-accusations.ts';
+import { repeatAccusation, sendAccusation } from './repeated-accusations.ts';
 import type { Suspicion } from './suspicions.ts';
 
 /** The wait for nacks, in probe timeouts. A Serf agent sends its nack only after a whole one. */
@@ -43,7 +43,7 @@ export class AbsenceProbes {
       const isKnown = this.#byName.has(name) || ctx.suspicions.get(name)?.absence !== undefined;
       if (isKnown || !isUnchanged(ctx, target)) continue;
       const sequence = ctx.pings.open('roll-call', {
-        acked: () => this.end(ctx, name),
+        acked: () => this.#acked(ctx, probe),
         nacked: (from) => takeNack(probe, from),
         due: () => this.#due(ctx, probe, relays),
       });
@@ -63,6 +63,14 @@ export class AbsenceProbes {
 
   abandon(ctx: DetectionScope): void {
     for (const name of this.#byName.keys()) this.end(ctx, name);
+  }
+
+  /** A suspect that only the relays reach can also refute only through them. */
+  #acked(ctx: DetectionScope, { target, relays }: Probe): void {
+    this.end(ctx, target.name);
+    const suspicion = ctx.suspicions.get(target.name);
+    if (suspicion?.isProvisional !== false) return;
+    for (const { name } of relays) sendAccusation(ctx, suspicion, name);
   }
 
   #due(ctx: DetectionScope, probe: Probe, relays: readonly string[]): void {

@@ -7,6 +7,7 @@ import { randomInteger } from '../../model/random.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import type { DetectionScope } from '../scopes.ts';
 import type { Timer } from '../timer.ts';
+import type { Suspicion } from './suspicions.ts';
 
 /** The number of repeats within the shortest suspicion timeout. Heavy packet loss needs that many. */
 const repeatsPerTimeout = 12;
@@ -22,12 +23,16 @@ export function repeatAccusation(
   const { name: node, since, relays, repeats } = timer;
   const suspicion = ctx.suspicions.get(node);
   if (suspicion?.absence?.at !== since) return false;
-  const { incarnation, accusers, minMs } = suspicion;
   const relay = repeats % 2 === 0 ? relays[randomInteger(ctx.random, relays.length)] : undefined;
-  const to = ctx.members.get(relay ?? node);
-  // With this node's name, the message could count as a confirmation.
-  const accusation = { kind: 'suspect', incarnation, node, from: accusers[0] as string } as const;
-  if (to !== undefined) sendMessages(ctx, to, [ctx.codec.encode(accusation)]);
-  ctx.arm(minMs / repeatsPerTimeout, { ...timer, repeats: repeats + 1 });
+  sendAccusation(ctx, suspicion, relay ?? node);
+  ctx.arm(suspicion.minMs / repeatsPerTimeout, { ...timer, repeats: repeats + 1 });
   return true;
+}
+
+/** Names the first accuser, because with this node's name the message could count as a confirmation. */
+export function sendAccusation(ctx: DetectionScope, suspicion: Suspicion, receiver: string): void {
+  const { name: node, incarnation, accusers } = suspicion;
+  const accusation = { kind: 'suspect', incarnation, node, from: accusers[0] as string } as const;
+  const to = ctx.members.get(receiver);
+  if (to !== undefined) sendMessages(ctx, to, [ctx.codec.encode(accusation)]);
 }

@@ -158,6 +158,19 @@ describe('the members that miss a roll call', () => {
     expect(scene.sent).toContainEqual(expect.objectContaining(accusation));
   });
 
+  it.each([false, true])(
+    'are accused at the relays that reach them, unless the suspicion is provisional (%s)',
+    (isProvisional) => {
+      const scene = Object.assign(new Scene(['w', 'x']), { hidden: ['w', 'x'] });
+      scene.node.hear('b', ...scene.hidden.map((name) => ({ ...suspect(name), isProvisional })));
+      scene.run(4_500);
+      scene.sent.length = 0;
+      scene.run(3_000);
+      for (const relay of relays)
+        expect(scene.count('suspect', 'w', relay)).toBe(isProvisional ? 0 : 1);
+    },
+  );
+
   it('get no confirmation by gossip if they are suspected already', () => {
     const scene = called();
     scene.run(1_500);
