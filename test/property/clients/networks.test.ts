@@ -160,7 +160,7 @@ it.each(libraries)(
     cluster.faults.partition(['caller'], [owner], { protocol: 'udp' });
     await cluster.call(owner, (_, node) => node.shutdown());
     expect(await cluster.until(read)).toBe(owner);
-    expect(copies).toBe(library === 'undici' ? 2 : 1);
+    expect(copies).toBe(2);
   },
 );
 
