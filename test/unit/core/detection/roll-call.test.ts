@@ -162,7 +162,13 @@ describe('the members that miss a roll call', () => {
     'are accused at the relays that reach them, unless the suspicion is provisional (%s)',
     (isProvisional) => {
       const scene = Object.assign(new Scene(['w', 'x']), { hidden: ['w', 'x'] });
-      scene.node.hear('b', ...scene.hidden.map((name) => ({ ...suspect(name), isProvisional })));
+      scene.node.hear(
+        'b',
+        ...scene.hidden.map((name) => ({
+          ...suspect(name),
+          ...(isProvisional && { isProvisional }),
+        })),
+      );
       scene.run(4_500);
       scene.sent.length = 0;
       scene.run(3_000);
