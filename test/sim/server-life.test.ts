@@ -115,6 +115,53 @@ describe('a search for a free port', () => {
     }),
   );
 
+  it.each([1, 2])(
+    'keeps `web-80` beside `web-443` if it gets port 80 after %i failures',
+    (failures) =>
+      play(async (registry) => {
+        const predecessor = createServer().listen(80);
+        const server = createServer();
+        await registry.serve('web', server, { id: 'web-80' });
+        await once(server.listen(80), 'error');
+        await registry.serve('web', server, { id: 'web-443', port: 443 });
+        if (failures > 1) await once(server.listen(80), 'error');
+        predecessor.close();
+        await once(server.listen(80), 'listening');
+        await sleep(1_000);
+        expect(idsIn(registry)).toEqual(['web-443', 'web-80']);
+      }),
+  );
+
+  it('keeps all services if it calls serve only before the first attempt', () =>
+    play(async (registry) => {
+      createServer().listen(80);
+      const server = createServer();
+      for (const id of ['web-80', 'web-443']) await registry.serve('web', server, { id });
+      await once(server.listen(80), 'error');
+      await once(server.listen(81), 'listening');
+      await sleep(1_000);
+      expect(idsIn(registry)).toEqual(['web-443', 'web-80']);
+    }));
+
+  it.each([
+    ['web-81', 81],
+    ['web-80', 80],
+  ])('replaces `web-80` with `%s` if it then listens on port %i', (id, port) =>
+    play(async (registry) => {
+      const predecessor = createServer().listen(80);
+      const server = createServer();
+      const failed = await registry.serve('web', server, { id: 'web-80' });
+      await once(server.listen(80), 'error');
+      predecessor.close();
+      if (port !== 80) await once(server.listen(port), 'listening');
+      await registry.serve('web', server, { id });
+      if (port === 80) server.listen(port);
+      await sleep(1_000);
+      expect(idsIn(registry)).toEqual([id]);
+      expect(failed.signal.aborted).toBe(true);
+    }),
+  );
+
   it('keeps the services of one name that are added between and after the attempts', () =>
     play(async (registry) => {
       const predecessor = createServer().listen(80);

@@ -3,6 +3,7 @@
 import { nextTick } from '../../system/next-turn.ts';
 import { steadyNow } from '../../system/built-ins/modules.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { PortSearch } from './port-search.ts';
 import type { ServedService, SharedServer } from './served-service.ts';
 import { until } from './traffic.ts';
 import type { Traffic } from './traffic.ts';
@@ -23,7 +24,7 @@ export interface Closable {
 export class GracefulClose implements SharedServer {
   /** The services that still need the server to stay open. */
   readonly services = new Set<ServedService>();
-  failedPort: number | undefined;
+  readonly portSearch: PortSearch = new PortSearch(this.services);
   readonly #server: Closable;
   #closing: Promise<void> | undefined;
 
@@ -66,15 +67,6 @@ export class GracefulClose implements SharedServer {
   reopened(): void {
     this.#closing = undefined;
     for (const service of this.services) service.resume();
-  }
-
-  /** Called with the outcome of an attempt to listen. */
-  tried(port: number | undefined, isListening: boolean): void {
-    this.failedPort = isListening ? undefined : port;
-    for (const service of this.services) {
-      if (service.awaitsListen) service.failedPort ??= port;
-      if (isListening && service.failedPort === port) service.failedPort = undefined;
-    }
   }
 
   /** Stops all services, and calls `onStopped` when the server has closed. */

@@ -105,7 +105,10 @@ class PreparedServer {
       binds += 1;
       bindAsync(port, credentials, (error, bound) => {
         binds -= 1;
-        this.closer.tried(error === null ? bound : Number(port.split(':').at(-1)), error === null);
+        this.closer.portSearch.tried(
+          error === null ? bound : Number(port.split(':').at(-1)),
+          error === null,
+        );
         this.#watchListeners();
         if (error === null) for (const listener of this.onBound) listener();
         callback(error, bound);

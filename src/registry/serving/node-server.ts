@@ -117,10 +117,10 @@ function prepare(server: Server): NodeServer {
 function reportAttempts(server: Server, closer: GracefulClose): void {
   // Unlike a listener of `error`, the monitor leaves an unhandled error unhandled.
   (server as EventEmitter).on(errorMonitor, (error?: { port?: number }) =>
-    closer.tried(error?.port, false),
+    closer.portSearch.tried(error?.port, false),
   );
   server.prependListener('listening', () =>
-    closer.tried((server.address() as AddressInfo | null)?.port, true),
+    closer.portSearch.tried((server.address() as AddressInfo | null)?.port, true),
   );
 }
 

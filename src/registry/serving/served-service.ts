@@ -23,6 +23,7 @@ import type { ServedBy } from '../own-services/served-by.ts';
 import { healthAnswer } from './health.ts';
 import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
+import type { PortSearch } from './port-search.ts';
 import type { ServeOptions } from './serve-options.ts';
 
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
@@ -39,8 +40,7 @@ const retries = { firstMs: 1_000, maxMs: 30_000 };
 /** The server of a service. Other services may use the same server. */
 export interface SharedServer {
   readonly services: Set<ServedService>;
-  /** The port of the last attempt to listen, if that has failed. */
-  readonly failedPort?: number | undefined;
+  readonly portSearch?: PortSearch;
   /** Called when a service starts to drain. */
   draining(): void;
   /** Waits for a quiet period without requests. Stops waiting after `maxMs`, or when `deadline` is aborted. */
@@ -77,8 +77,6 @@ export class ServedService implements Served, RunningServer {
   isCutOff = false;
   /** Whether the program has closed the server before it listened, or has cut the service off. */
   wasClosed = false;
-  /** The first port on which the server has tried to listen for this service, unless it has got that port. */
-  failedPort: number | undefined;
   #registered = new Deferred<Registration>();
   #isRejected = false;
   readonly #parts: ServedParts;
@@ -101,13 +99,11 @@ export class ServedService implements Served, RunningServer {
     this.#parts = parts;
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
     for (const other of parts.server.services) {
-      // The program calls `serve` for each attempt to listen, perhaps with the port in the id.
-      if (this.#replaces(other)) other.#retire();
+      // The program calls `serve` for each attempt to listen.
+      if (other.wasClosed && other.id === this.id) other.retire();
     }
     parts.server.services.add(this);
-    // The attempt may have failed while the program awaited the `serve` of another service.
-    const { failedPort } = parts.server;
-    if (this.#id.split(/\D+/).includes(`${failedPort}`)) this.failedPort = failedPort;
+    parts.server.portSearch?.added(this);
   }
 
   get registered(): Promise<Registration> {
@@ -120,6 +116,10 @@ export class ServedService implements Served, RunningServer {
 
   get name(): string {
     return this.#parts.service;
+  }
+
+  get id(): string {
+    return this.#parts.options.id ?? this.name;
   }
 
   get registration(): Registration | undefined {
@@ -225,7 +225,7 @@ export class ServedService implements Served, RunningServer {
     if (lifetimes.some(({ isOver }) => isOver) || port() !== this.#port) return;
     if (!this.isCutOff || server.services.has(this)) return;
     this.isCutOff = false;
-    if ([...server.services].some((other) => other.#id === this.#id)) return;
+    if ([...server.services].some((other) => other.id === this.id)) return;
     this.wasClosed = true;
     this.#isDraining = false;
     this.#registering = this.#draining = this.#stopping = this.#deregistering = undefined;
@@ -237,6 +237,16 @@ export class ServedService implements Served, RunningServer {
       this.#parts.log.warn({ err: error, service: this.name }, 'register failed');
       if (errorCode(error) !== 'ERR_BACKEND') this.forget();
     });
+  }
+
+  /** Ends the service at once, and leaves the server to its successor. */
+  retire(): void {
+    this.#isDraining = true;
+    this.#draining ??= Promise.resolve();
+    this.#closingFramework ??= Promise.resolve();
+    this.#stopping ??= this.deregister();
+    this.suspend();
+    this.forget();
   }
 
   /** Detaches the service from its registry and its server. */
@@ -274,31 +284,6 @@ export class ServedService implements Served, RunningServer {
   /** Whether the service should be registered. */
   get #isWanted(): boolean {
     return !this.#isDraining && this.#parts.server.services.has(this);
-  }
-
-  get #id(): string {
-    return this.#parts.options.id ?? this.name;
-  }
-
-  /** Whether `other` is left from a failed attempt. The name cannot tell, because two services may share it. */
-  #replaces(other: ServedService): boolean {
-    if (other.#id === this.#id && other.wasClosed) return true;
-    if (other.failedPort === undefined) return false;
-    const [before, now] = [other.#id.split(/(\d+)/), this.#id.split(/(\d+)/)];
-    return (
-      before.length === now.length &&
-      before.every((part, index) => part === now[index] || part === `${other.failedPort}`)
-    );
-  }
-
-  /** Ends the service at once, and leaves the server to its successor. */
-  #retire(): void {
-    this.#isDraining = true;
-    this.#draining ??= Promise.resolve();
-    this.#closingFramework ??= Promise.resolve();
-    this.#stopping ??= this.deregister();
-    this.suspend();
-    this.forget();
   }
 
   #rejectAsClosed(): void {
