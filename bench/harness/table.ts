@@ -16,14 +16,16 @@ export const kindNames: Readonly<Record<Kind, string>> = {
   bare: 'bare Node',
 };
 
-/** Like {@link tableOf}, but a scenario with one kind gets a column for each case. */
+/** Like {@link tableOf}, but a scenario with one kind and several figures gets a column for each case. */
 export function pageTableOf(scenario: Scenario, result: Result): string {
   const { figures: shown = /./ } = scenario.published ?? {};
   const rows = result.rows.filter(({ figure }) => shown.test(figure));
   const [kind, ...others] = kindsOf(scenario, rows);
-  if (kind === undefined || others.length > 0) return tableOf(scenario, { ...result, rows });
+  const names = [...new Set(rows.map(({ figure }) => figure))];
+  if (kind === undefined || others.length > 0 || names.length === 1)
+    return tableOf(scenario, { ...result, rows });
   const cases = [...new Set(rows.map(({ caseLabel }) => caseLabel))];
-  const lines = [...new Set(rows.map(({ figure }) => figure))].map((name) => {
+  const lines = names.map((name) => {
     const figure = scenario.figures[name];
     const cells = cases.map((label) => {
       const row = rows.find(({ caseLabel, figure: of }) => caseLabel === label && of === name);
