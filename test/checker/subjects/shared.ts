@@ -147,9 +147,12 @@ class SharedStage implements Stage {
     return pauseChild(this.#processes.get(name)?.child);
   }
 
-  removeSocket(what: string): Promise<void> {
+  async removeSocket(what: string): Promise<void> {
     const path = what === 'folder' ? this.#socketFolder : this.#socket;
-    return rm(path, { recursive: true, force: true, maxRetries: 5 });
+    await rm(path, { recursive: true, force: true, maxRetries: 5 }).catch((error) => {
+      // On a busy machine, the processes restore their sockets before the emptied folder can be removed.
+      if (error.code !== 'ENOTEMPTY') throw error;
+    });
   }
 
   async rotateKey(): Promise<void> {
