@@ -200,7 +200,7 @@ describe('the mode', () => {
 describe('a TTL check', () => {
   const report = { kind: 'report', id: 'api-1', check: 'ttl', status: 'passing' } as const;
 
-  it('passes while it is reported to, and is answered when that was announced', async () => {
+  it('passes while it gets reports, and answers a report once its status is announced', async () => {
     const stage = new Stage();
     await stage.register([ttl]);
     expect(codeOf(await stage.registrar.request({ ...report, output: 'hello' }))).toBe('ok');
@@ -211,7 +211,7 @@ describe('a TTL check', () => {
     expect(stage.texts.at(-1)).toBe('api-1: serving ttl=critical');
   });
 
-  it('is the only kind that can be reported to', async () => {
+  it('is the only kind of check that accepts reports', async () => {
     const stage = new Stage();
     await stage.register([tcp]);
     const reply = await stage.registrar.request({ ...report, check: 'tcp', output: '' });
@@ -360,7 +360,7 @@ describe('closing the registrar', () => {
   });
 });
 
-describe('runs', () => {
+describe('the runs of checks', () => {
   it('start 32 at a time; the others wait for their turn and get it', async () => {
     const stage = new Stage();
     const ends: (() => void)[] = [];

@@ -1,4 +1,4 @@
-/** The rules of the house that a machine can check. Each failure names the file and the line. */
+/** Checks the rules for imports, and for what tracked files may contain. Each failure names the file and the line. */
 
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -177,7 +177,7 @@ describe('the layers', () => {
     expect(circlesIn(sources)).toEqual([]);
   });
 
-  it('keep the core, the machines and the model free of hosts and of packages that need one', () => {
+  it('keep the core, the machines and the model free of the modules of Node.js, and of packages that need them', () => {
     const impure = sources.flatMap((file) => {
       const allowed = purePackages[folderOf(file)];
       if (allowed === undefined) return [];

@@ -67,19 +67,19 @@ async function follow(count: number) {
   };
 }
 
-describe('an index that falls', () => {
+describe('a falling index of Consul', () => {
   const instance = {
     Node: { Node: 'n', Address: '10.0.0.1' },
     Service: { ID: 'a', Service: 's0', Address: '', Port: 80, ModifyIndex: 1 },
   };
 
-  it('is no restore while the instances of the service stay the same', async () => {
+  it('does not count as a restored snapshot while the instances of the service stay the same', async () => {
     const { answer, restarted } = await follow(2);
     for (let round = 0; round < 2; round += 1) await answer('health/service/s0', 7);
     expect(restarted).not.toHaveBeenCalled();
   });
 
-  it('is a restore if an instance is lost with it', async () => {
+  it('counts as a restored snapshot if an instance vanishes at the same time', async () => {
     const { answer, restarted } = await follow(2);
     await answer('health/service/s0', 101, [instance]);
     await answer('health/service/s0', 7);
