@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
+import { build } from 'rolldown';
 import { expect, it } from 'vitest';
 
 const staticImports = /^import (?:.* from )?"(\.[^"]+)"/gm;
@@ -27,4 +28,20 @@ it('only the bundle of a program that creates a node contains the worker thread'
   const entries = ['folkmoot', ...others.map((name) => `folkmoot/${name}`)];
   const withThread = entries.filter((entry) => filesOf(entry, allImports).includes('one-file.js'));
   expect(withThread).toEqual(['folkmoot']);
+});
+
+it('rolldown makes one file of a program that imports the main entry and creates no node', async () => {
+  const entry = JSON.stringify(createRequire(import.meta.url).resolve('folkmoot'));
+  const program = {
+    name: 'program',
+    resolveId: (id: string) => (id === 'program' ? id : null),
+    load: (id: string) => (id === 'program' ? `export { FolkmootError } from ${entry};` : null),
+  };
+  const { output } = await build({
+    input: 'program',
+    platform: 'node',
+    plugins: [program],
+    write: false,
+  });
+  expect(output.map(({ fileName }) => fileName)).toEqual(['program.js']);
 });
