@@ -23,6 +23,7 @@ import { CheckReports, demandTtlCheck, hasTtlCheck, isGood } from './check-repor
 import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseDrain, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
+import type { AskRegistrar } from './registrar-client.ts';
 import type {
   Attachment,
   CheckChanges,
@@ -58,6 +59,8 @@ export class LocalRegistration implements Returning {
   #isKnown = false;
   #isRestored = false;
   #hasEnded = false;
+  /** Whether a checkpoint is open. The program's calls then succeed after the deregistration too, and are not sent. */
+  #mayReturn = false;
   readonly #calls: RegistrationCalls;
   #removed = new Deferred();
   #deregistration: Promise<void> | undefined;
@@ -287,6 +290,8 @@ export class LocalRegistration implements Returning {
 
   async deregister(): Promise<void> {
     const hasEnded = this.#hasEnded;
+    // A checkpoint undoes one deregistration. A second one is the program's own.
+    if (this.#deregistration !== undefined) this.#mayReturn = false;
     await this.remove(false);
     if (!hasEnded) await this.#setting.changed(false);
   }
@@ -337,14 +342,18 @@ export class LocalRegistration implements Returning {
 
   checkpoint(): () => Promise<this> {
     if (this.#deregistration !== undefined) return async () => this;
+    this.#mayReturn = true;
     const { isDraining } = this;
     return async () => {
-      if (!this.#setting.readmit(this)) this.#demandLive('register');
+      if (!this.#mayReturn) return this;
+      this.#mayReturn = this.#setting.readmit(this);
+      this.#demandLive('register');
       this.#hasEnded = false;
       this.#deregistration = undefined;
       this.#removed = new Deferred();
       this.#mode = { ...this.#mode, isDraining };
       await this.begin({});
+      this.#mayReturn = false;
       return this;
     };
   }
@@ -383,7 +392,7 @@ export class LocalRegistration implements Returning {
     const { checkIds } = this.#setting;
     const { specs } = resolved;
     this.#next = resolved;
-    checkIds.hold(this.id, [...this.specs, ...specs]);
+    if (!this.#hasEnded) checkIds.hold(this.id, [...this.specs, ...specs]);
     try {
       await this.#sendToRegistrar(resolved, starts);
       this.#input = input;
@@ -405,7 +414,7 @@ export class LocalRegistration implements Returning {
   }
 
   async #sendToRegistrar(resolved: ResolvedService, starts: readonly CheckStart[]): Promise<void> {
-    await this.#setting.ask(
+    await this.#ask(
       'register a service',
       () => ({ kind: 'register', registration: this.#spec(resolved, starts) }),
       async () => {
@@ -423,7 +432,7 @@ export class LocalRegistration implements Returning {
 
   async #sendDeregistration(awaitSpread: boolean): Promise<void> {
     const request = { kind: 'deregister', id: this.id, awaitSpread } as const;
-    await this.#setting.ask('deregister a service', () => request);
+    await this.#ask('deregister a service', () => request);
   }
 
   #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
@@ -447,7 +456,7 @@ export class LocalRegistration implements Returning {
   /** Only a call in order may register the service again. Any other could overwrite an update. */
   async #sendReport(check: string, outcome: CheckOutcome, isInOrder: boolean): Promise<void> {
     const { id } = this;
-    await this.#setting.ask(
+    await this.#ask(
       'report on a service',
       () => ({ kind: 'report', id, check, ...outcome }),
       isInOrder ? () => this.#makeKnown() : undefined,
@@ -456,11 +465,15 @@ export class LocalRegistration implements Returning {
 
   async #sendMode(awaitSpread: boolean): Promise<void> {
     const { id } = this;
-    await this.#setting.ask(
+    await this.#ask(
       'change the mode of a service',
       () => ({ kind: 'set-mode', id, ...this.#state, awaitSpread }),
       () => this.#makeKnown(),
     );
+  }
+
+  #ask(...request: Parameters<AskRegistrar>): Promise<unknown> | undefined {
+    return this.#hasEnded && this.#mayReturn ? undefined : this.#setting.ask(...request);
   }
 
   get #state(): ModeState {
@@ -468,7 +481,7 @@ export class LocalRegistration implements Returning {
   }
 
   #demandLive(what: string): void {
-    if (!this.#hasEnded) return;
+    if (!this.#hasEnded || this.#mayReturn) return;
     const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
   }

@@ -4,9 +4,13 @@ import cluster from 'node:cluster';
 import type { AddressInfo, Server } from 'node:net';
 import { promisify } from 'node:util';
 
+import { systemClock } from '../clock.ts';
 import type { GracefulClose } from './graceful-close.ts';
 import type { ServedService } from './served-service.ts';
 import { protocolOf } from './traffic.ts';
+
+/** A program that only restarts its listener is back by then. A drain would move its partitions away and back. */
+const reopenMsMax = 500;
 
 /** Node.js disposes of a plain HTTP/2 server with `super.close`, and of the others with `this.close`. */
 export function interceptDispose(server: Server): void {
@@ -24,16 +28,25 @@ export class BypassedClose {
 
   constructor(server: Server, services: ReadonlySet<ServedService>) {
     this.#server = server;
+    const port = (): number | undefined => (server.address() as AddressInfo | null)?.port;
+    let cancel: (() => void) | undefined;
+    let isOpen = server.listening;
     onPortClosed(server, (hasEmittedClose) => {
       this.#hasEmittedClose = hasEmittedClose;
       if (hasEmittedClose) this.#wake();
-      if ([...services].every(({ awaitsListen, isDraining }) => awaitsListen || isDraining)) return;
-      const earlier = this.#services.filter((one) => one.isCutOff && !services.has(one));
-      this.#services = [...services, ...earlier];
-      for (const service of services) service.cutOff();
+      const running = [...services].filter((one) => !one.awaitsListen && !one.isDraining);
+      if (!isOpen || running.length === 0) return;
+      isOpen = false;
+      for (const service of running) service.wasClosed = true;
+      cancel?.();
+      cancel = systemClock.after(reopenMsMax, () => {
+        const earlier = this.#services.filter((one) => one.isCutOff && !running.includes(one));
+        this.#services = [...running, ...earlier];
+        for (const service of running) service.cutOffUnlessOn(port());
+      });
     });
-    const port = (): number | undefined => (server.address() as AddressInfo | null)?.port;
     server.on('listening', () => {
+      isOpen = true;
       this.#wake();
       for (const service of this.#services) void service.returnTo(port); // Never rejects.
     });

@@ -75,7 +75,7 @@ export interface ServedParts {
 export class ServedService implements Served, RunningServer {
   /** Whether the service has stopped only because its port was closed, so that it may return. */
   isCutOff = false;
-  /** Whether the program has closed the server before it listened, or has cut the service off. */
+  /** Whether the program has closed the server before it listened, or without a drain. */
   wasClosed = false;
   #registered = new Deferred<Registration>();
   #isRejected = false;
@@ -209,16 +209,17 @@ export class ServedService implements Served, RunningServer {
     this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
   }
 
-  /** Stops the service, because its port has closed without a drain. */
-  cutOff(): void {
-    if (this.#isDraining) return;
-    this.isCutOff = true;
-    // The registration of a dual registry or a mock has no checkpoints. It is replaced by a new one.
+  /** Stops the service after its port has closed without a drain, unless the server listens on that port again. */
+  cutOffUnlessOn(port: number | undefined): void {
+    if (this.#isDraining || port === this.#port) return;
     this.#registerAgain = (this.#registration as Partial<Returning> | undefined)?.checkpoint?.();
+    // The registration of a dual registry could not return with its state, so it stays.
+    if (this.#registration !== undefined && this.#registerAgain === undefined) return;
+    this.isCutOff = true;
     this.#stopping = this.#stop();
   }
 
-  /** Undoes `cutOff` when its stop has ended, if the server then listens on the same port. Never rejects. */
+  /** Undoes `cutOffUnlessOn` when its stop has ended, if the server then listens on the same port. Never rejects. */
   async returnTo(port: () => number | undefined): Promise<void> {
     await this.#stopping;
     const { lifetimes, server } = this.#parts;
@@ -226,7 +227,6 @@ export class ServedService implements Served, RunningServer {
     if (!this.isCutOff || server.services.has(this)) return;
     this.isCutOff = false;
     if ([...server.services].some((other) => other.id === this.id)) return;
-    this.wasClosed = true;
     this.#isDraining = false;
     this.#registering = this.#draining = this.#stopping = this.#deregistering = undefined;
     for (const remove of this.#removals) remove();

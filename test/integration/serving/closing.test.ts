@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 import fastify from 'fastify';
 import folkmoot from 'folkmoot/fastify';
+import { dualRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
 import { certificates } from '../../support/certificates.ts';
@@ -49,7 +50,7 @@ describe.concurrent.each<[string, () => net.Server]>([
 });
 
 describe.concurrent('a server that is closed by its prototype', () => {
-  it('drains at once, and is deregistered after its running request', async () => {
+  it('drains, and is deregistered after its running request', async () => {
     await using one = await member();
     const server = http.createServer().listen(0, ip);
     const served = await one.registry.serve('web', server);
@@ -74,7 +75,7 @@ describe.concurrent('a server that is closed by its prototype', () => {
     server.close();
   });
 
-  it.each(['at once', 'during a request', 'after its deregistration'])(
+  it.each(['after its drain', 'during a request', 'after its deregistration'])(
     'is listed again, with its updates, each time it listens on the same port %s',
     async (when) => {
       await using one = await member();
@@ -88,8 +89,9 @@ describe.concurrent('a server that is closed by its prototype', () => {
         const [, response] = await once(server, 'request');
         bypass(server);
         if (when !== 'during a request') response.end();
-        if (when !== 'at once') await waitFor(() => signal.aborted);
-        if (when.startsWith('after')) await waitFor(() => one.registry.registrations.size === 0);
+        await waitFor(() => signal.aborted);
+        if (when.endsWith('deregistration'))
+          await waitFor(() => one.registry.registrations.size === 0);
         server.listen(port, ip);
         await waitFor(() => served.signal !== signal);
         expect(await one.registry.waitFor('web')).toMatchObject([{ port, tags: [tag] }]);
@@ -101,27 +103,76 @@ describe.concurrent('a server that is closed by its prototype', () => {
     },
   );
 
-  it.each(['stop', 'deregister'])('stays unlisted on the same port after %s', async (call) => {
+  it.each(['listens again at once', 'is in a dual registry'])(
+    'does not drain if it %s',
+    async (how) => {
+      await using one = await member();
+      await using other = await member('other');
+      const isDual = how.includes('dual');
+      const registry = isDual
+        ? dualRegistry({ read: one.registry, shadow: other.registry })
+        : one.registry;
+      const [server, later] = [
+        http.createServer().listen(0, ip),
+        http.createServer().listen(0, ip),
+      ];
+      const served = await registry.serve('web', server);
+      await one.registry.serve('later', later);
+      const [port, { signal }] = [portOf(server), served];
+      await once(bypass(server), 'close');
+      if (!isDual) server.listen(port, ip);
+      bypass(later);
+      await waitFor(() => !one.registry.registrations.has('later'));
+      expect([signal.aborted, served.registration?.instance?.mode]).toEqual([false, 'serving']);
+    },
+  );
+
+  it('accepts calls while it is deregistered, and returns with their changes', async () => {
     await using one = await member();
     const server = http.createServer().listen(0, ip);
-    const web = await one.registry.serve('web', server);
-    await one.registry.serve('admin', server);
-    const port = portOf(server);
-    if (call === 'deregister') await web.registration?.deregister();
+    const served = await one.registry.serve('web', server, { checks: [{ ttlMs: 60_000 }] });
+    const [port, registration] = [portOf(server), await served.registered];
     bypass(server);
     await waitFor(() => one.registry.registrations.size === 0);
-    if (call === 'stop') await web.stop();
+    await registration.report('ttl', 'passing');
+    await registration.update({ tags: ['new'] });
+    await registration.maintenance(true);
     server.listen(port, ip);
-    await one.registry.waitFor('admin');
-    expect([...one.registry.registrations.keys()]).toEqual(['admin']);
+    expect(await waitFor(() => registration.instance)).toMatchObject({
+      mode: 'maintenance',
+      tags: ['new'],
+    });
+    await registration.deregister();
+    await expect(registration.report('ttl', 'passing')).rejects.toThrow('deregistered');
   });
+
+  it.each(['stop', 'deregister', 'a late deregister'])(
+    'stays unlisted on the same port after %s',
+    async (call) => {
+      await using one = await member();
+      const server = http.createServer().listen(0, ip);
+      const web = await one.registry.serve('web', server);
+      await one.registry.serve('admin', server);
+      const port = portOf(server);
+      if (call === 'deregister') await web.registration?.deregister();
+      bypass(server);
+      await waitFor(() => one.registry.registrations.size === 0);
+      if (call === 'stop') await web.stop();
+      if (call === 'a late deregister') await web.registration?.deregister();
+      server.listen(port, ip);
+      await one.registry.waitFor('admin');
+      expect([...one.registry.registrations.keys()]).toEqual(['admin']);
+    },
+  );
 
   it.each([false, true])('gives way to a new serve on that port; late: %s', async (isLate) => {
     await using one = await member();
     const server = http.createServer().listen(0, ip);
     const first = await one.registry.serve('web', server);
     const [port, { signal }] = [portOf(server), first];
-    bypass(server).listen(port, ip);
+    bypass(server);
+    if (isLate) await waitFor(() => signal.aborted);
+    server.listen(port, ip);
     if (isLate) await waitFor(() => first.signal !== signal);
     await one.registry.serve('web', server, { tags: ['new'] });
     await one.registry.waitFor('web', { tag: 'new' });
