@@ -19,6 +19,8 @@ describe('the board in the terminal', () => {
     await expectBoard(board, [`alive ${here}`, `failed ${other}`]);
     await using leaving = example('board.mjs', other, here);
     await expectBoard(board, [`alive ${here}`, `alive ${other}`]);
+    // A seed lists a member before that member has its reply. Until then, the member has nobody to tell of a leave.
+    await waitFor(() => leaving.text().includes(`${here} pid=`), { describe: 'it lists its seed' });
     await expectEnd(leaving);
     await expectBoard(board, [`alive ${here}`, `left ${other}`]);
     await expectEnd(board);
@@ -36,6 +38,7 @@ describe('the React component', () => {
     await using joining = example('member-page.mjs', other, here);
     const both = `<ul>${alive}<li class="alive">${other} is alive</li></ul>`;
     await waitFor(async () => (await read(url)) === both, { describe: 'it shows who joined' });
+    await waitFor(async () => (await read(joining.lines[0] ?? '')).includes(alive));
     await expectEnd(joining);
     const one = `<ul>${alive}<li class="left">${other} is left</li></ul>`;
     await waitFor(async () => (await read(url)) === one, { describe: 'it shows who left' });
