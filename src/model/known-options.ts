@@ -68,7 +68,10 @@ function objectWith(known: readonly string[]): string {
 
 /** Returns the known name that is most similar to `text`, or `undefined` if none is similar. */
 export function nearestText(text: string, known: readonly string[]): string | undefined {
-  const distances = known.map((other) => ({
+  const distanceMax = Math.max(2, text.length / 3);
+  // The distance is costly for a long string, and is at least the difference in length.
+  const candidates = known.filter((other) => Math.abs(other.length - text.length) <= distanceMax);
+  const distances = candidates.map((other) => ({
     other,
     distance: editDistance(text.toLowerCase(), other.toLowerCase()),
   }));
@@ -77,9 +80,7 @@ export function nearestText(text: string, known: readonly string[]): string | un
   const [best] = distances.sort(
     (a, b) => a.distance - b.distance || hasSameLetters(b.other) - hasSameLetters(a.other),
   );
-  return best !== undefined && best.distance <= Math.max(2, text.length / 3)
-    ? best.other
-    : undefined;
+  return best !== undefined && best.distance <= distanceMax ? best.other : undefined;
 }
 
 function lettersOf(text: string): string {

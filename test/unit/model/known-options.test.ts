@@ -7,6 +7,7 @@ it.each([
   ['wbe', 'web'],
   ['WBE', 'web'],
   ['dbs', 'db'],
+  ['webxx', 'web'],
   ['database', undefined],
 ])('nearestText(%j) returns %j', (text, nearest) => {
   expect(nearestText(text, ['db', 'one', 'web'])).toBe(nearest);
