@@ -2,6 +2,8 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
+import { Deferred } from '../../model/deferred.ts';
+import { inNextTurn } from '../../system/next-turn.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
@@ -51,6 +53,8 @@ export class ResponseCache {
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
   /** Builds the responses one at a time, and yields to the event loop so that other clients are served too. */
   readonly #queue = new SlicedQueue();
+  /** Resolves when the latest response is built, or has to wait for a later turn of the event loop. */
+  #latest: Promise<void> = Promise.resolve();
   #queued = 0;
   #bytes = 0;
   /** The number of times that clients have changed a local service. */
@@ -104,9 +108,16 @@ export class ResponseCache {
       throw new ConsulError(429, `More than ${waitersMax} requests wait already`);
     }
     this.#queued += 1;
+    const [earlier, built] = [this.#latest, new Deferred()];
+    this.#latest = built.promise;
     try {
-      return await this.#queue.resultOf(afterYield(make));
+      // `make` does most of its work after an `await`. The queue sees that time only if the next job comes afterwards.
+      await earlier;
+      await this.#queue.resultOf(yieldOnce());
+      inNextTurn(() => built.resolve());
+      return await make();
     } finally {
+      built.resolve();
       this.#queued -= 1;
     }
   }
@@ -138,9 +149,8 @@ export class ResponseCache {
   }
 }
 
-function* afterYield<T>(run: () => T): Generator<void, T, void> {
+function* yieldOnce(): Generator<void, void, void> {
   yield;
-  return run();
 }
 
 /** Removes `index`, `wait` and `token` from a URL, to get a cache key. These parameters do not affect the body. */

@@ -38,17 +38,29 @@ it.each([
   expect(sharedUrl(url)).toBe(shared);
 });
 
-it('the response cache lets the event loop run between different answers that take long to make', async () => {
+it.each(['before', 'after'])(
+  'the response cache lets the event loop run between answers that compute %s an await',
+  async (when) => {
+    const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+    const order: string[] = [];
+    const make = async (): Promise<Answer> => {
+      if (when === 'after') await Promise.resolve();
+      order.push('answer');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+      return new Answer(200, '');
+    };
+    const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all' }, make));
+    setImmediate(() => order.push('others'));
+    await Promise.all(made);
+    expect(order.at(-1)).toBe('answer');
+    expect(order).toHaveLength(5);
+  },
+);
+
+it('an answer that waits or fails does not hold up the next one', async () => {
   const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
-  const order: string[] = [];
-  const make = async (): Promise<Answer> => {
-    order.push('answer');
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-    return new Answer(200, '');
-  };
-  const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all' }, make));
-  setImmediate(() => order.push('others'));
-  await Promise.all(made);
-  expect(order.at(-1)).toBe('answer');
-  expect(order).toHaveLength(5);
+  const get = (url: string, make: () => Promise<Answer>) => answers.get({ url, key: 'all' }, make);
+  void get('waits', () => new Promise(() => {}));
+  await expect(get('fails', () => Promise.reject(new Error('no')))).rejects.toThrow('no');
+  expect(await get('next', async () => new Answer(200, ''))).toMatchObject({ status: 200 });
 });
