@@ -172,7 +172,9 @@ class World {
     const to = `-to=consul://127.0.0.1:${this.#consul.port}`;
     const child = this.#run('compare', ['-from=gossip', to, '-settle=20s']);
     await child.ended;
-    return { exitCode: child.process.exitCode, text: child.text() };
+    const { exitCode } = child.process;
+    const logs = this.#mirrors.flatMap((one) => [one.way.join(' '), ...one.child.lines.slice(-10)]);
+    return { exitCode, text: [child.text(), ...(exitCode === 0 ? [] : logs)].join('\n') };
   }
 
   #run(subcommand: string, args: readonly string[]): Child {
