@@ -98,3 +98,49 @@ it('the survivors become quiet again', () => {
   expect((sim.traffic.packets - before) / 3 / 30).toBeLessThan(2.5);
   expect(sim.liveNodes.filter((node) => node.stats().isCutOff)).toEqual([]);
 });
+
+/** Lets five members run for 250 ms after each pause of 4 s. */
+function starve(sim: Simulation, pauses: number): void {
+  for (let count = 0; count < pauses; count += 1) {
+    for (const { id } of sim.liveNodes.slice(-5)) sim.faults.pause(id, 4_000);
+    sim.run(4_250);
+  }
+}
+
+it(
+  'members that keep pausing are not probed by every node again and again',
+  { tags: 'long' },
+  () => {
+    const sim = settled(20, 1);
+    starve(sim, 5);
+    const before = sim.traffic.streams;
+    starve(sim, 20);
+    // SWIM alone opens about three connections to a member in each pause. The roll calls would add up to fifteen.
+    expect((sim.traffic.streams - before) / 5 / 20).toBeLessThan(4);
+    expect(failuresIn(sim)).toBe(0);
+  },
+);
+
+it(
+  'slow members that vanish with the majority fail as soon as the others',
+  { tags: 'long' },
+  () => {
+    const sim = settled(20, 1);
+    starve(sim, 5);
+    sim.run(1_000);
+    for (const { id } of sim.liveNodes.slice(2)) sim.crash(id, { host: true });
+    sim.run(10_000);
+    expect(failuresIn(sim)).toBe(2 * 18);
+  },
+);
+
+it('every node probes a member again that has not been slow for 30 s', { tags: 'long' }, () => {
+  const sim = settled(20, 1);
+  starve(sim, 5);
+  sim.run(36_000);
+  const before = sim.traffic.streams;
+  for (const { id } of sim.liveNodes.slice(-5)) sim.crash(id, { host: true });
+  sim.run(9_000);
+  expect(sim.traffic.streams - before).toBeGreaterThanOrEqual(15 * 5);
+  expect(failuresIn(sim)).toBe(15 * 5);
+});
