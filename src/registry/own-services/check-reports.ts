@@ -65,12 +65,16 @@ export function isGood(status: CheckStatus | undefined): status is CheckStatus {
   return status === 'passing' || status === 'warning';
 }
 
-export function hasTtlCheck(specs: readonly CheckSpec[], check: string): boolean {
-  return specs.some(({ name, probe }) => name === check && probe.kind === 'ttl');
+export function hasCheck(
+  specs: readonly CheckSpec[],
+  kind: 'ttl' | 'alias',
+  check: string,
+): boolean {
+  return specs.some(({ name, probe }) => name === check && probe.kind === kind);
 }
 
 export function demandTtlCheck(specs: readonly CheckSpec[], check: string): void {
-  if (hasTtlCheck(specs, check)) return;
+  if (hasCheck(specs, 'ttl', check)) return;
   const names = specs.filter(({ probe }) => probe.kind === 'ttl');
   const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';
   throw optionError('check', check, `Give the name of a TTL check; it has ${known}.`);

@@ -10,7 +10,6 @@ import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
 import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
-import { FolkmootError } from '../../model/error.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
@@ -19,7 +18,7 @@ import type { DrainOptions, ServiceChange, ServiceInput, ServiceInstance } from 
 import { checkIdOf } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
-import { CheckReports, demandTtlCheck, hasTtlCheck, isGood } from './check-reports.ts';
+import { CheckReports, demandTtlCheck, hasCheck, isGood } from './check-reports.ts';
 import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseDrain, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
@@ -33,7 +32,7 @@ import type {
   RegistrationSetting,
   ResumedState,
 } from './registration-types.ts';
-import { RegistrationCalls } from './registration-calls.ts';
+import { deregisteredError, RegistrationCalls } from './registration-calls.ts';
 import { serverOf, withBuiltInChecks } from './served-by.ts';
 import { copyOf, given, watchesMain, withMeta } from './service-input.ts';
 import { overridden, startsOf } from './saved-service.ts';
@@ -270,7 +269,7 @@ export class LocalRegistration implements Returning {
 
   /** Restarts a TTL for a report that has to wait. It repeats the current status, because a new one must keep its place. */
   renew(check: string, reported: CheckStatus, output: string): void {
-    if (!hasTtlCheck(this.specs, check)) return;
+    if (!hasCheck(this.specs, 'ttl', check)) return;
     const status = this.#statusOf(check);
     // A failure must not keep a service healthy, nor reset the count for `fall`.
     if (!isGood(status) || !isGood(checkStatusOf(reported))) return;
@@ -281,9 +280,7 @@ export class LocalRegistration implements Returning {
   /** Sends a new result to the alias check with the name `check`. */
   async tell(check: string, outcome: CheckOutcome): Promise<void> {
     await this.#calls.inOrder(async () => {
-      const isAlias = this.specs.some(
-        ({ name, probe }) => name === check && probe.kind === 'alias',
-      );
+      const isAlias = hasCheck(this.specs, 'alias', check);
       if (isAlias && !this.#hasEnded) await this.#sendReport(check, outcome, true);
     });
   }
@@ -455,19 +452,17 @@ export class LocalRegistration implements Returning {
 
   /** Only a call in order may register the service again. Any other could overwrite an update. */
   async #sendReport(check: string, outcome: CheckOutcome, isInOrder: boolean): Promise<void> {
-    const { id } = this;
     await this.#ask(
       'report on a service',
-      () => ({ kind: 'report', id, check, ...outcome }),
+      () => ({ kind: 'report', id: this.id, check, ...outcome }),
       isInOrder ? () => this.#makeKnown() : undefined,
     );
   }
 
   async #sendMode(awaitSpread: boolean): Promise<void> {
-    const { id } = this;
     await this.#ask(
       'change the mode of a service',
-      () => ({ kind: 'set-mode', id, ...this.#state, awaitSpread }),
+      () => ({ kind: 'set-mode', id: this.id, ...this.#state, awaitSpread }),
       () => this.#makeKnown(),
     );
   }
@@ -481,8 +476,6 @@ export class LocalRegistration implements Returning {
   }
 
   #demandLive(what: string): void {
-    if (!this.#hasEnded || this.#mayReturn) return;
-    const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
-    throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
+    if (this.#hasEnded && !this.#mayReturn) throw deregisteredError(what, this.#calls.name);
   }
 }

@@ -11,11 +11,13 @@ import { callQueue } from '../../node/call-queue.ts';
 export const registrationCallsMax = 1_024;
 
 export class RegistrationCalls {
+  readonly name: string;
   /** Queues a call that reports may overtake. */
   readonly inOrder: ReturnType<typeof callQueue>;
   #barriers = 0;
 
   constructor(name: string) {
+    this.name = name;
     this.inOrder = callQueue(registrationCallsMax, () => {
       const message = `${registrationCallsMax} calls for ${name} are waiting already. Await them.`;
       return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
@@ -44,6 +46,11 @@ export class RegistrationCalls {
     );
     return Promise.race([early.catch(() => queued), queued]);
   }
+}
+
+export function deregisteredError(call: string, name: string): FolkmootError {
+  const message = `Cannot ${call} ${name}: it is deregistered. Register it again.`;
+  return new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
 }
 
 /** A rejection handler for a call that has nothing left to do if an earlier call has deregistered the service. */
