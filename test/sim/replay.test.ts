@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 23cf9dd798797acd",
-        "seed 20260801: 2ed0e4fb386e7474",
-        "seed 4294967295: fbf8b017827eeae3",
+        "seed 1: ed02597c79db4706",
+        "seed 20260801: 2d2068a7ce6d111c",
+        "seed 4294967295: 5cbdb6fbac232f7f",
       ]
     `);
   });
