@@ -17,7 +17,11 @@ const isOnlyChanged = process.env['FOLKMOOT_TEST_ONLY_CHANGED'] === 'true';
 
 const settings = {
   integration: { testTimeout: 120_000, hookTimeout: 120_000, maxConcurrency: 2 },
-  sim: { testTimeout: 900_000, execArgv: ['--single-threaded-gc', '--max-semi-space-size=256'] },
+  sim: {
+    testTimeout: 900_000,
+    hookTimeout: 900_000,
+    execArgv: ['--single-threaded-gc', '--max-semi-space-size=256'],
+  },
 };
 
 /** The simulator's tests import the package's exports by the paths of their sources. */
