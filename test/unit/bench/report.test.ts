@@ -13,7 +13,7 @@ import { sized } from '../../../bench/harness/scenario.ts';
 import type { Kind, Scenario } from '../../../bench/harness/scenario.ts';
 import { scenarios } from '../../../bench/scenarios.ts';
 import { median, percentile } from '../../../bench/harness/statistics.ts';
-import { tableOf } from '../../../bench/harness/table.ts';
+import { pageTableOf, tableOf } from '../../../bench/harness/table.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
@@ -87,11 +87,17 @@ it('the benchmark harness writes a section for each benchmark that ran, and keep
   ];
   const result = { repeats: 3, rows, failures: [] };
   const path = await writeDocument(folder.path, { scenario: first, result, environment });
-  const cases = ['N = 1', 'N = 10'].map((caseLabel, index) => ({
-    caseLabel,
-    figure: 'resident memory',
-    samples: { folkmoot: [8 + index] },
-  }));
+  const cases = ['resident memory', 'proportional memory'].flatMap((figure) =>
+    ['N = 1', 'N = 10'].map((caseLabel, index) => ({
+      caseLabel,
+      figure,
+      samples: { folkmoot: [8 + index] },
+    })),
+  );
+  // A single figure would be one wide row.
+  expect(pageTableOf(second, { ...result, rows: cases.slice(0, 2) })).toContain(
+    '| N = 10 | resident memory, MB | 9 |',
+  );
   await writeDocument(folder.path, {
     scenario: second,
     result: { ...result, rows: cases },
