@@ -11,8 +11,8 @@ export type IsWell = () => Promise<boolean>;
 export interface Returning extends Registration {
   /** While this is set, the service is registered again after an expiry, as soon as it is well. `deregister` unsets it. */
   isWell: IsWell | undefined;
-  /** Returns a function that undoes a later drain and deregistration. */
-  checkpoint(): () => Promise<Registration>;
+  /** Returns a function that undoes a later deregistration, and the drain that has this `signal`. */
+  checkpoint(signal: AbortSignal): () => Promise<Registration>;
 }
 
 /** The time between two questions to a server that is deregistered. */

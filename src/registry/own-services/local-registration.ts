@@ -15,7 +15,6 @@ import type { CheckStatus } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import type { DrainOptions, ServiceChange, ServiceInput, ServiceInstance } from '../api.ts';
-import { checkIdOf } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
 import { CheckReports, demandTtlCheck, hasCheck, isGood } from './check-reports.ts';
@@ -34,7 +33,7 @@ import type {
 } from './registration-types.ts';
 import { deregisteredError, RegistrationCalls } from './registration-calls.ts';
 import { serverOf, withBuiltInChecks } from './served-by.ts';
-import { copyOf, given, watchesMain, withMeta } from './service-input.ts';
+import { copyOf, given, namedChecks, watchesMain, withMeta } from './service-input.ts';
 import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from '../options/service-options.ts';
@@ -58,8 +57,8 @@ export class LocalRegistration implements Returning {
   #isKnown = false;
   #isRestored = false;
   #hasEnded = false;
-  /** Whether a checkpoint is open. The program's calls then succeed after the deregistration too, and are not sent. */
-  #mayReturn = false;
+  /** While this is set, the program's calls succeed after the deregistration too, and are not sent. */
+  #checkpoint: { readonly signal: AbortSignal; isDraining: boolean } | undefined;
   readonly #calls: RegistrationCalls;
   #removed = new Deferred();
   #deregistration: Promise<void> | undefined;
@@ -99,10 +98,7 @@ export class LocalRegistration implements Returning {
 
   /** The checks as the user gave them, plus their assigned names and ids. */
   get checks(): readonly NamedCheck[] {
-    return (this.#input.checks ?? []).map((check, index) => {
-      const spec = this.specs[index] as CheckSpec; // `specs` has one entry per check, in the same order.
-      return { ...check, name: spec.name, id: checkIdOf(spec) };
-    });
+    return namedChecks(this.#input, this.specs);
   }
 
   /** The current options of the service. */
@@ -194,6 +190,7 @@ export class LocalRegistration implements Returning {
         this.#mode = before;
         throw error;
       }
+      if (this.#checkpoint && mode !== undefined) this.#checkpoint.isDraining = this.isDraining;
     });
     await this.#setting.changed(false);
   }
@@ -238,6 +235,7 @@ export class LocalRegistration implements Returning {
     // Otherwise `inOrder` would await the promise, and later calls would have to wait for the broadcast.
     const begun = this.#calls.inOrder(async () => {
       this.#demandLive('drain');
+      if (this.#checkpoint) this.#checkpoint.isDraining ||= signal !== this.#checkpoint.signal;
       this.#mode = { ...this.#mode, isDraining: true };
       await this.#makeKnown();
       return { spread: this.#sendMode(true) };
@@ -255,7 +253,7 @@ export class LocalRegistration implements Returning {
       demandTtlCheck(this.specs, check);
       const before = this.#statusOf(check);
       await this.#sendReport(check, { status, output }, isInOrder);
-      const isSame = this.#reports.reported(check, output, this.#setting.now());
+      const isSame = this.#reports.reported(check, { status, output }, this.#setting.now());
       return isSame && this.#statusOf(check) === before;
     };
     const inOrder = (): Promise<boolean> => send(true);
@@ -288,7 +286,7 @@ export class LocalRegistration implements Returning {
   async deregister(): Promise<void> {
     const hasEnded = this.#hasEnded;
     // A checkpoint undoes one deregistration. A second one is the program's own.
-    if (this.#deregistration !== undefined) this.#mayReturn = false;
+    if (this.#deregistration !== undefined) this.#checkpoint = undefined;
     await this.remove(false);
     if (!hasEnded) await this.#setting.changed(false);
   }
@@ -337,20 +335,19 @@ export class LocalRegistration implements Returning {
     await this.#setting.changed(false);
   }
 
-  checkpoint(): () => Promise<this> {
+  checkpoint(signal: AbortSignal): () => Promise<this> {
     if (this.#deregistration !== undefined) return async () => this;
-    this.#mayReturn = true;
-    const { isDraining } = this;
+    this.#checkpoint = { signal, isDraining: this.isDraining };
     return async () => {
-      if (!this.#mayReturn) return this;
-      this.#mayReturn = this.#setting.readmit(this);
+      if (this.#checkpoint === undefined) return this;
+      this.#mode = { ...this.#mode, isDraining: this.#checkpoint.isDraining };
+      if (!this.#setting.readmit(this)) this.#checkpoint = undefined;
       this.#demandLive('register');
       this.#hasEnded = false;
       this.#deregistration = undefined;
       this.#removed = new Deferred();
-      this.#mode = { ...this.#mode, isDraining };
-      await this.begin({});
-      this.#mayReturn = false;
+      await this.begin({ starts: startsOf(this.#reports.latest, this.specs, this.#setting.now()) });
+      this.#checkpoint = undefined;
       return this;
     };
   }
@@ -468,7 +465,7 @@ export class LocalRegistration implements Returning {
   }
 
   #ask(...request: Parameters<AskRegistrar>): Promise<unknown> | undefined {
-    return this.#hasEnded && this.#mayReturn ? undefined : this.#setting.ask(...request);
+    return this.#hasEnded && this.#checkpoint ? undefined : this.#setting.ask(...request);
   }
 
   get #state(): ModeState {
@@ -476,6 +473,6 @@ export class LocalRegistration implements Returning {
   }
 
   #demandLive(what: string): void {
-    if (this.#hasEnded && !this.#mayReturn) throw deregisteredError(what, this.#calls.name);
+    if (this.#hasEnded && !this.#checkpoint) throw deregisteredError(what, this.#calls.name);
   }
 }

@@ -1,8 +1,11 @@
 /** Pure helpers for the options of a registered service. */
 
+import type { CheckSpec } from '../../checks/check-spec.ts';
 import { isObject } from '../../model/is-object.ts';
 import type { ServiceChange, ServiceInput, ServiceMeta } from '../api.ts';
 import type { ResolvedService } from '../options/service-options.ts';
+import { checkIdOf } from '../options/check-ids.ts';
+import type { NamedCheck } from './registration-types.ts';
 
 /** Metadata that is not an object stays as it is, so that the validation refuses it. */
 export function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
@@ -44,4 +47,11 @@ function isPlain(value: unknown): value is object {
   if (!isObject(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+export function namedChecks(input: ServiceInput, specs: readonly CheckSpec[]): NamedCheck[] {
+  return (input.checks ?? []).map((check, index) => {
+    const spec = specs[index] as CheckSpec; // `specs` has one entry per check, in the same order.
+    return { ...check, name: spec.name, id: checkIdOf(spec) };
+  });
 }

@@ -212,9 +212,10 @@ export class ServedService implements Served, RunningServer {
   /** Stops the service after its port has closed without a drain, unless the server listens on that port again. */
   cutOffUnlessOn(port: number | undefined): void {
     if (this.#isDraining || port === this.#port) return;
-    this.#registerAgain = (this.#registration as Partial<Returning> | undefined)?.checkpoint?.();
+    const registration: Partial<Returning> | undefined = this.#registration;
+    this.#registerAgain = registration?.checkpoint?.(this.#deadline.signal);
     // The registration of a dual registry could not return with its state, so it stays.
-    if (this.#registration !== undefined && this.#registerAgain === undefined) return;
+    if (registration !== undefined && this.#registerAgain === undefined) return;
     this.isCutOff = true;
     this.#stopping = this.#stop();
   }

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import fastify from 'fastify';
 import folkmoot from 'folkmoot/fastify';
 import { dualRegistry } from 'folkmoot/registry';
+import type { Registration } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
 import { certificates } from '../../support/certificates.ts';
@@ -144,6 +145,38 @@ describe.concurrent('a server that is closed by its prototype', () => {
     });
     await registration.deregister();
     await expect(registration.report('ttl', 'passing')).rejects.toThrow('deregistered');
+  });
+
+  it.each<[string, (registration: Registration) => unknown, object]>([
+    ['its last report', () => {}, { mode: 'serving', status: 'passing' }],
+    ['a new report', (one) => one.report('ttl', 'warning'), { status: 'warning' }],
+    ["the program's drain", (one) => one.drain({ graceMs: 0 }), { mode: 'draining' }],
+    ["the program's mode", (one) => one.update({ mode: 'draining' }), { mode: 'draining' }],
+  ])('returns with %s', async (_what, meanwhile, expected) => {
+    await using one = await member();
+    const server = http.createServer().listen(0, ip);
+    const served = await one.registry.serve('web', server, { checks: [{ ttlMs: 600_000 }] });
+    const [port, registration] = [portOf(server), await served.registered];
+    await registration.report('ttl', 'passing');
+    await registration.update({ tags: ['new'] });
+    bypass(server);
+    await waitFor(() => one.registry.registrations.size === 0);
+    await meanwhile(registration);
+    server.listen(port, ip);
+    const { mode, checks } = await waitFor(() => registration.instance);
+    expect({ mode, ...checks.find(({ name }) => name === 'ttl') }).toMatchObject(expected);
+  });
+
+  it('holds no check id while it is deregistered, even after an update', async () => {
+    await using one = await member();
+    const server = http.createServer().listen(0, ip);
+    const checks = [{ id: 'heartbeat', ttlMs: 60_000 }];
+    const served = await one.registry.serve('web', server, { checks });
+    bypass(server);
+    await waitFor(() => one.registry.registrations.size === 0);
+    await served.registration?.update({ tags: ['new'] });
+    await one.registry.register({ service: 'next', port: 1, checks });
+    expect([...one.registry.registrations.keys()]).toEqual(['next']);
   });
 
   it.each(['stop', 'deregister', 'a late deregister'])(
