@@ -144,7 +144,7 @@ const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member
 const repeatedKinds = ['name-conflicted', 'node-refreshed'] as const;
 
 /** Whether a fact helps to explain a member's status. */
-function explainsStatus(fact: Fact): boolean {
+export function explainsStatus(fact: Fact): boolean {
   switch (fact.kind) {
     case 'node-suspected':
     case 'suspicion-confirmed':

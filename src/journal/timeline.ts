@@ -3,6 +3,7 @@
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import { AddressBook } from './address-book.ts';
+import { explainsStatus } from './explanation.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 import { Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
@@ -78,29 +79,7 @@ export class Timeline {
 
 /** Whether the timeline should show this change. `first` is the change that began the same timeline step. */
 function isNoteworthy(fact: Fact, first: Fact): boolean {
-  switch (fact.kind) {
-    case 'member-updated':
-      return !('tags' in first) || changedTags(fact.previousTags, first.tags).length > 0;
-    case 'node-joined':
-    case 'node-refuted':
-    case 'node-suspected':
-    case 'suspicion-confirmed':
-    case 'node-failed':
-    case 'node-left':
-    case 'name-conflicted':
-    case 'member-joined':
-    case 'member-leaving':
-    case 'member-stayed':
-    case 'member-left':
-    case 'member-failed':
-    case 'member-reaped':
-      return true;
-    case 'node-refreshed':
-      return fact.cause.kind === 'refutation';
-    case 'node-forgotten':
-    case 'member-time-advanced':
-      return false;
-    default:
-      return fact satisfies never;
-  }
+  if (fact.kind === 'member-updated')
+    return !('tags' in first) || changedTags(fact.previousTags, first.tags).length > 0;
+  return fact.kind === 'node-joined' || fact.kind === 'member-joined' || explainsStatus(fact);
 }
