@@ -26,6 +26,8 @@ export class Deliveries {
   readonly #assigned = new Map<string, number>();
   /** The senders of events from before a first join. Such an event gets its final time at the join. */
   readonly #early = new Map<string, Life>();
+  /** The senders of early events that have got their final time. */
+  readonly #settled = new Map<string, Life>();
   #sent = 0;
 
   constructor(simulation: Simulation, windowSize: number) {
@@ -127,18 +129,32 @@ export class Deliveries {
     node: string,
     event: { readonly name: string; readonly time: number; readonly payload: Uint8Array },
   ): void {
-    const { name, time, payload } = event;
+    const { time, payload } = event;
+    const name = this.#nameOf(event.name, time);
     const life = this.#lifeOf(node);
     const problem = (text: string): never =>
       this.#simulation.fail(`${node} was told of ${name} @${time} ${text}`);
     if (life.told.has(name)) problem('twice');
     if (time < life.floor) problem(`though all before @${life.floor} is too old`);
     if (time < life.ignoredBelow) problem('from before its join');
-    if (!codec.decodeText(payload).startsWith(`${name} from `)) problem('with another payload');
+    if (!codec.decodeText(payload).startsWith(`${event.name} from `))
+      problem('with another payload');
     this.#settleTime(name, time);
     life.told.set(name, time);
     life.held.add(name);
     life.floor = Math.max(life.floor, this.#oldest(time + 1));
+  }
+
+  /**
+   * A sender repeats an early event once if its clock jumps beyond the window (ADR 21). The repeat counts as an event
+   * of its own, for which all rules hold.
+   */
+  #nameOf(name: string, time: number): string {
+    const sender = this.#settled.get(name);
+    if (sender === undefined || time <= this.#assigned.get(name)! + this.#windowSize) return name;
+    const repeat = `the repeat of ${name}`;
+    if (!this.#assigned.has(repeat)) this.#early.set(repeat, sender);
+    return repeat;
   }
 
   /** The first receiver shows an early event's final time. It may only rise, and all other receivers must agree. */
@@ -146,6 +162,7 @@ export class Deliveries {
     const sender = this.#early.get(name);
     if (sender === undefined || time < (this.#assigned.get(name) ?? 0)) return;
     this.#early.delete(name);
+    this.#settled.set(name, sender);
     this.#assigned.set(name, time);
     sender.told.set(name, time);
   }
