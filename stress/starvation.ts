@@ -29,8 +29,6 @@ interface FalseFailures {
   readonly stressedByHealthy: number;
   /** Whether the stressed were silent for long enough to be failed with good reason. */
   readonly isDeath: boolean;
-  /** How many of `stressedByHealthy` are the documented price of the first roll call. */
-  readonly rollCallPrice: number;
   /** Until all saw all alive again; `undefined`: they did not. */
   readonly wholeAfterMs: number | undefined;
 }
@@ -91,10 +89,7 @@ async function starve({ kind, nodes, stressed, seconds, rhythm, seed }: Starvati
       else if (!isVictim) count.healthyByStressed += 1;
     }
     const isDeath = rhythm.stoppedMs > shortestDeathMs(nodes);
-    // A member that runs only once within the timeout may miss its accusation, but must not fail again and again.
-    const hardlyRuns = 2 * rhythm.stoppedMs > shortestDeathMs(nodes);
-    const rollCallPrice = hardlyRuns && kind === 'folkmoot' ? stressed * (nodes - stressed) : 0;
-    return { kind, rhythm, ...count, isDeath, rollCallPrice, wholeAfterMs };
+    return { kind, rhythm, ...count, isDeath, wholeAfterMs };
   });
 }
 
@@ -146,7 +141,7 @@ function table(results: readonly FalseFailures[]): readonly string[] {
   return tableLines(head, rows);
 }
 
-/** Checks that no healthy member fails for healthy ones, and compares Folkmoot's other errors with Serf's. */
+/** Checks that no healthy member fails for healthy ones, and that Folkmoot errs no more often than Serf. */
 function faults(results: readonly FalseFailures[]): readonly string[] {
   return results.flatMap((folkmoot) => {
     if (folkmoot.kind !== 'folkmoot') return [];
@@ -160,7 +155,7 @@ function faults(results: readonly FalseFailures[]): readonly string[] {
     if (
       go !== undefined &&
       !folkmoot.isDeath &&
-      folkmoot.stressedByHealthy > go.stressedByHealthy + folkmoot.rollCallPrice
+      folkmoot.stressedByHealthy > go.stressedByHealthy
     ) {
       said.push("more members failed that were only slow than with Go's");
     }
