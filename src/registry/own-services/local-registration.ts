@@ -235,6 +235,7 @@ export class LocalRegistration implements Returning {
     // Otherwise `inOrder` would await the promise, and later calls would have to wait for the broadcast.
     const begun = this.#calls.inOrder(async () => {
       this.#demandLive('drain');
+      // A drain with another signal is the program's own, so it outlasts the closed port.
       if (this.#checkpoint) this.#checkpoint.isDraining ||= signal !== this.#checkpoint.signal;
       this.#mode = { ...this.#mode, isDraining: true };
       await this.#makeKnown();
