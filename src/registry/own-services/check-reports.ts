@@ -4,14 +4,12 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
 import { clipped } from '../../checks/clipped.ts';
-import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { CheckStatus, CheckSummary } from '../../model/service.ts';
 import type { SavedService } from './saved-service.ts';
 
 interface Report {
   readonly spec: CheckSpec;
-  readonly status: CheckStatus | undefined;
   readonly output: string;
   readonly at: number;
 }
@@ -37,24 +35,17 @@ export class CheckReports {
       const goesOn = start === undefined && isDeepStrictEqual(known?.spec, spec);
       const output = start?.output ?? known?.output ?? '';
       const at = now - probe.ttlMs + (start?.ttlLeftMs ?? probe.ttlMs);
-      const status = start?.status ?? known?.status;
-      this.#byCheck.set(name, { spec, status, output, at: goesOn ? (known?.at ?? at) : at });
+      this.#byCheck.set(name, { spec, output, at: goesOn ? (known?.at ?? at) : at });
     }
   }
 
   /** Stores a report. Returns `true` if the check's previous report had the same output. */
-  reported(check: string, { status, output: text }: CheckOutcome, now: number): boolean {
+  reported(check: string, text: string, now: number): boolean {
     this.revision += 1;
     const known = this.#byCheck.get(check);
     const output = clipped(text);
-    if (known !== undefined) this.#byCheck.set(check, { ...known, status, output, at: now });
+    if (known !== undefined) this.#byCheck.set(check, { ...known, output, at: now });
     return known?.output === output;
-  }
-
-  /** The last reports, for a service that is deregistered and therefore has no verdicts. */
-  get latest(): Pick<SavedService, 'reports'> {
-    const all = [...this.#byCheck];
-    return this.saved(all.flatMap(([name, { status }]) => (status ? [{ name, status }] : [])));
   }
 
   /** Returns the state of the checks, to be saved for a restart. `verdicts` lists the current status of each check. */

@@ -1,4 +1,4 @@
-/** Brings back the service of a running server, after `deregisterCriticalAfterMs` or a closed port has deregistered it. */
+/** Brings back the service of a running server, after `deregisterCriticalAfterMs` has deregistered it. */
 
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registration } from '../api.ts';
@@ -11,8 +11,6 @@ export type IsWell = () => Promise<boolean>;
 export interface Returning extends Registration {
   /** While this is set, the service is registered again after an expiry, as soon as it is well. `deregister` unsets it. */
   isWell: IsWell | undefined;
-  /** Returns a function that undoes a later deregistration, and the drain that has this `signal`. */
-  checkpoint(signal: AbortSignal): () => Promise<Registration>;
 }
 
 /** The time between two questions to a server that is deregistered. */

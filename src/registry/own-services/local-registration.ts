@@ -21,7 +21,6 @@ import { CheckReports, demandTtlCheck, hasCheck, isGood } from './check-reports.
 import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseDrain, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
-import type { AskRegistrar } from './registrar-client.ts';
 import type {
   Attachment,
   CheckChanges,
@@ -57,10 +56,8 @@ export class LocalRegistration implements Returning {
   #isKnown = false;
   #isRestored = false;
   #hasEnded = false;
-  /** While this is set, the program's calls succeed after the deregistration too, and are not sent. */
-  #checkpoint: { readonly signal: AbortSignal; isDraining: boolean } | undefined;
   readonly #calls: RegistrationCalls;
-  #removed = new Deferred();
+  readonly #removed = new Deferred();
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
   isWell: IsWell | undefined;
@@ -190,7 +187,6 @@ export class LocalRegistration implements Returning {
         this.#mode = before;
         throw error;
       }
-      if (this.#checkpoint && mode !== undefined) this.#checkpoint.isDraining = this.isDraining;
     });
     await this.#setting.changed(false);
   }
@@ -235,8 +231,6 @@ export class LocalRegistration implements Returning {
     // Otherwise `inOrder` would await the promise, and later calls would have to wait for the broadcast.
     const begun = this.#calls.inOrder(async () => {
       this.#demandLive('drain');
-      // A drain with another signal is the program's own, so it outlasts the closed port.
-      if (this.#checkpoint) this.#checkpoint.isDraining ||= signal !== this.#checkpoint.signal;
       this.#mode = { ...this.#mode, isDraining: true };
       await this.#makeKnown();
       return { spread: this.#sendMode(true) };
@@ -254,7 +248,7 @@ export class LocalRegistration implements Returning {
       demandTtlCheck(this.specs, check);
       const before = this.#statusOf(check);
       await this.#sendReport(check, { status, output }, isInOrder);
-      const isSame = this.#reports.reported(check, { status, output }, this.#setting.now());
+      const isSame = this.#reports.reported(check, output, this.#setting.now());
       return isSame && this.#statusOf(check) === before;
     };
     const inOrder = (): Promise<boolean> => send(true);
@@ -286,8 +280,6 @@ export class LocalRegistration implements Returning {
 
   async deregister(): Promise<void> {
     const hasEnded = this.#hasEnded;
-    // A checkpoint undoes one deregistration. A second one is the program's own.
-    if (this.#deregistration !== undefined) this.#checkpoint = undefined;
     await this.remove(false);
     if (!hasEnded) await this.#setting.changed(false);
   }
@@ -336,23 +328,6 @@ export class LocalRegistration implements Returning {
     await this.#setting.changed(false);
   }
 
-  checkpoint(signal: AbortSignal): () => Promise<this> {
-    if (this.#deregistration !== undefined) return async () => this;
-    this.#checkpoint = { signal, isDraining: this.isDraining };
-    return async () => {
-      if (this.#checkpoint === undefined) return this;
-      this.#mode = { ...this.#mode, isDraining: this.#checkpoint.isDraining };
-      if (!this.#setting.readmit(this)) this.#checkpoint = undefined;
-      this.#demandLive('register');
-      this.#hasEnded = false;
-      this.#deregistration = undefined;
-      this.#removed = new Deferred();
-      await this.begin({ starts: startsOf(this.#reports.latest, this.specs, this.#setting.now()) });
-      this.#checkpoint = undefined;
-      return this;
-    };
-  }
-
   /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
   end(): void {
     if (this.#hasEnded) return;
@@ -387,7 +362,7 @@ export class LocalRegistration implements Returning {
     const { checkIds } = this.#setting;
     const { specs } = resolved;
     this.#next = resolved;
-    if (!this.#hasEnded) checkIds.hold(this.id, [...this.specs, ...specs]);
+    checkIds.hold(this.id, [...this.specs, ...specs]);
     try {
       await this.#sendToRegistrar(resolved, starts);
       this.#input = input;
@@ -409,7 +384,7 @@ export class LocalRegistration implements Returning {
   }
 
   async #sendToRegistrar(resolved: ResolvedService, starts: readonly CheckStart[]): Promise<void> {
-    await this.#ask(
+    await this.#setting.ask(
       'register a service',
       () => ({ kind: 'register', registration: this.#spec(resolved, starts) }),
       async () => {
@@ -427,7 +402,7 @@ export class LocalRegistration implements Returning {
 
   async #sendDeregistration(awaitSpread: boolean): Promise<void> {
     const request = { kind: 'deregister', id: this.id, awaitSpread } as const;
-    await this.#ask('deregister a service', () => request);
+    await this.#setting.ask('deregister a service', () => request);
   }
 
   #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
@@ -450,7 +425,7 @@ export class LocalRegistration implements Returning {
 
   /** Only a call in order may register the service again. Any other could overwrite an update. */
   async #sendReport(check: string, outcome: CheckOutcome, isInOrder: boolean): Promise<void> {
-    await this.#ask(
+    await this.#setting.ask(
       'report on a service',
       () => ({ kind: 'report', id: this.id, check, ...outcome }),
       isInOrder ? () => this.#makeKnown() : undefined,
@@ -458,15 +433,11 @@ export class LocalRegistration implements Returning {
   }
 
   async #sendMode(awaitSpread: boolean): Promise<void> {
-    await this.#ask(
+    await this.#setting.ask(
       'change the mode of a service',
       () => ({ kind: 'set-mode', id: this.id, ...this.#state, awaitSpread }),
       () => this.#makeKnown(),
     );
-  }
-
-  #ask(...request: Parameters<AskRegistrar>): Promise<unknown> | undefined {
-    return this.#hasEnded && this.#checkpoint ? undefined : this.#setting.ask(...request);
   }
 
   get #state(): ModeState {
@@ -474,6 +445,6 @@ export class LocalRegistration implements Returning {
   }
 
   #demandLive(what: string): void {
-    if (this.#hasEnded && !this.#checkpoint) throw deregisteredError(what, this.#calls.name);
+    if (this.#hasEnded) throw deregisteredError(what, this.#calls.name);
   }
 }

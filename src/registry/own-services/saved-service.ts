@@ -30,7 +30,7 @@ export interface SavedReport extends SavedStatus {
 
 /** Computes the initial states of a saved service's checks, for resuming the service at the time `now`. */
 export function startsOf(
-  { reports, statuses = [] }: Pick<SavedService, 'reports' | 'statuses'>,
+  { reports, statuses = [] }: Omit<SavedService, 'input'>,
   specs: readonly CheckSpec[],
   now: number,
 ): readonly CheckStart[] {

@@ -12,8 +12,8 @@ import type { Traffic } from './traffic.ts';
 export interface Closable {
   /** The traffic on each port of the server. */
   traffics(): readonly Traffic[];
-  /** Closes the ports after the `last` service. Calls `onClosed` when the last connection has ended. */
-  stopAccepting(onClosed: () => void, last: ServedService): void;
+  /** Closes the ports. Calls `onClosed` when the last connection has ended. */
+  stopAccepting(onClosed: () => void): void;
   /** Called when a service starts to drain. */
   onDrain?(): void;
   /** Ends what `Traffic.cut` does not reach. */
@@ -57,7 +57,7 @@ export class GracefulClose implements SharedServer {
       if (!this.#areAllDraining) for (const traffic of this.#server.traffics()) traffic.serving();
       return;
     }
-    const closing = (this.#closing ??= this.#close(service, deadline));
+    const closing = (this.#closing ??= this.#close(deadline));
     await closing.finally(() => {
       if (this.#closing === closing) this.#closing = undefined;
     });
@@ -83,12 +83,12 @@ export class GracefulClose implements SharedServer {
     return [...this.services].every(({ isDraining }) => isDraining);
   }
 
-  async #close(last: ServedService, deadline: AbortSignal): Promise<void> {
+  async #close(deadline: AbortSignal): Promise<void> {
     const traffics = this.#server.traffics();
     for (const traffic of traffics) traffic.draining();
     await Promise.all(traffics.map((traffic) => traffic.acceptWaiting(deadline)));
     let isClosed = false;
-    this.#server.stopAccepting(() => (isClosed = true), last);
+    this.#server.stopAccepting(() => (isClosed = true));
     const closedAt = steadyNow();
     await until(() => {
       for (const traffic of traffics) traffic.closeIdle(closedAt);

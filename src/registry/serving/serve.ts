@@ -42,6 +42,7 @@ export async function serve(
     lifetimes: lifetimesOf(registry),
     server: endpoint.share(),
     log,
+    isListening: () => endpoint.isListening(),
     address: () => endpoint.address(),
     // The cast is safe, because `register` takes the same options for a service name and for a definition.
     register: (marked) =>
@@ -49,7 +50,6 @@ export async function serve(
         target as string,
         marked(serviceOptionsOf(options, ownCheck, endpoint.address())),
       ),
-    onReturn: (): void => void undos.push(endpoint.attach(served)),
     onForget: () => {
       for (const undo of undos.splice(0)) undo();
     },

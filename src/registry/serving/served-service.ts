@@ -17,7 +17,6 @@ import { within } from '../../system/within.ts';
 import type { Registration, Served, ServiceOptions } from '../api.ts';
 import { systemClock } from '../clock.ts';
 import { comeBackWhen } from '../own-services/come-back.ts';
-import type { Returning } from '../own-services/come-back.ts';
 import { servedBy } from '../own-services/served-by.ts';
 import type { ServedBy } from '../own-services/served-by.ts';
 import { healthAnswer } from './health.ts';
@@ -61,6 +60,7 @@ export interface ServedParts {
   readonly lifetimes: readonly Lifetime[];
   readonly server: SharedServer;
   readonly log: Pick<NodeLogger, 'warn'>;
+  isListening(): boolean;
   address(): AddressInfo;
   /** Registers the service, with options that have gone through `marked`. */
   register(marked: <T extends ServiceOptions>(options: T) => T): Promise<Registration>;
@@ -68,14 +68,10 @@ export interface ServedParts {
   closeFramework?(): Promise<void>;
   /** Called when the service no longer uses the server. */
   onForget?(): void;
-  /** Called when the service uses the server again, after `onForget`. */
-  onReturn?(): void;
 }
 
 export class ServedService implements Served, RunningServer {
-  /** Whether the service has stopped only because its port was closed, so that it may return. */
-  isCutOff = false;
-  /** Whether the program has closed the server before it listened, or without a drain. */
+  /** Whether the program has closed the server before it listened. */
   wasClosed = false;
   #registered = new Deferred<Registration>();
   #isRejected = false;
@@ -92,8 +88,6 @@ export class ServedService implements Served, RunningServer {
   #closingFramework: Promise<void> | undefined;
   #deregistering: Promise<void> | undefined;
   #isDraining = false;
-  #port: number | undefined;
-  #registerAgain: (() => Promise<Registration>) | undefined;
 
   constructor(parts: ServedParts) {
     this.#parts = parts;
@@ -209,42 +203,10 @@ export class ServedService implements Served, RunningServer {
     this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
   }
 
-  /** Stops the service after its port has closed without a drain, unless the server listens on that port again. */
-  cutOffUnlessOn(port: number | undefined): void {
-    if (this.#isDraining || port === this.#port) return;
-    const registration: Partial<Returning> | undefined = this.#registration;
-    this.#registerAgain = registration?.checkpoint?.(this.#deadline.signal);
-    // The registration of a dual registry could not return with its state, so it stays.
-    if (registration !== undefined && this.#registerAgain === undefined) return;
-    this.isCutOff = true;
-    this.#stopping = this.#stop();
-  }
-
-  /** Undoes `cutOffUnlessOn` when its stop has ended, if the server then listens on the same port. Never rejects. */
-  async returnTo(port: () => number | undefined): Promise<void> {
-    await this.#stopping;
-    const { lifetimes, server } = this.#parts;
-    if (lifetimes.some(({ isOver }) => isOver) || port() !== this.#port) return;
-    if (!this.isCutOff || server.services.has(this)) return;
-    this.isCutOff = false;
-    if ([...server.services].some((other) => other.id === this.id)) return;
-    this.#isDraining = false;
-    this.#registering = this.#draining = this.#stopping = this.#deregistering = undefined;
-    for (const remove of this.#removals) remove();
-    this.resume();
-    server.services.add(this);
-    this.#parts.onReturn?.();
-    await this.register().catch((error: unknown) => {
-      this.#parts.log.warn({ err: error, service: this.name }, 'register failed');
-      if (errorCode(error) !== 'ERR_BACKEND') this.forget();
-    });
-  }
-
   /** Ends the service at once, and leaves the server to its successor. */
   retire(): void {
     this.#isDraining = true;
     this.#draining ??= Promise.resolve();
-    this.#closingFramework ??= Promise.resolve();
     this.#stopping ??= this.deregister();
     this.suspend();
     this.forget();
@@ -265,7 +227,6 @@ export class ServedService implements Served, RunningServer {
 
   async stopBy(deadline: AbortSignal | undefined): Promise<void> {
     await this.closeBy(deadline);
-    this.#closeFramework();
     await this.#closingFramework;
   }
 
@@ -273,7 +234,6 @@ export class ServedService implements Served, RunningServer {
   closeBy(deadline: AbortSignal | undefined): Promise<void> {
     if (deadline?.aborted === true) this.#deadline.abort(deadline.reason);
     deadline?.addEventListener('abort', () => this.#deadline.abort(deadline.reason));
-    this.isCutOff = false;
     this.#stopping ??= this.#stop();
     return this.#stopping;
   }
@@ -297,9 +257,7 @@ export class ServedService implements Served, RunningServer {
   #marked<T extends ServiceOptions>(input: T): T {
     const { lifetimes, options } = this.#parts;
     const builtInChecks = (input.checks ?? []).filter((check) => !options.checks?.includes(check));
-    const { address, port } = this.#parts.address();
-    this.#port = port;
-    const isIpv4Only = address === '0.0.0.0';
+    const isIpv4Only = this.#parts.address().address === '0.0.0.0';
     const server: ServedBy = { builtInChecks, isIpv4Only, drained: () => this.#draining };
     return lifetimes.length === 0 ? input : { ...input, [servedBy]: server };
   }
@@ -309,8 +267,7 @@ export class ServedService implements Served, RunningServer {
     if (this.#handingOver !== undefined) await this.#handingOver;
     this.#handingOver = undefined;
     try {
-      this.#registration = await (this.#registerAgain?.() ??
-        this.#parts.register((input) => this.#marked(input)));
+      this.#registration = await this.#parts.register((input) => this.#marked(input));
       comeBackWhen(this.#registration, () => this.#isWell());
       this.#registered.resolve(this.#registration);
     } catch (error) {
@@ -332,29 +289,19 @@ export class ServedService implements Served, RunningServer {
     const asked = this.health({ isOwnCheck: true }).then(({ code }) => (isWell = code !== 503));
     // A `health` function that hangs once must not keep the server out for ever.
     await within(healthMsMax, asked);
-    return isWell && this.#isWanted;
+    return isWell && this.#isWanted && this.#parts.isListening();
   }
 
   async #stop(): Promise<void> {
     const { signal } = this.#deadline;
     await this.drain();
-    // A closed framework could not answer if the server listened again.
-    if (!this.isCutOff) this.#closeFramework();
+    const framework = this.#parts.closeFramework?.();
+    this.#closingFramework =
+      framework && this.#quietly('close', () => abortable(framework, signal));
     await this.#quietly('close', () => this.#parts.server.release(this, signal));
     const deregistering = this.deregister();
     // A backend such as Consul may be unreachable, so stop waiting for it at the deadline.
     await abortable(deregistering, signal).catch(() => undefined);
-    if (!this.isCutOff || this.#parts.closeFramework === undefined) return;
-    // The registry still closes the framework when it stops.
-    const framework = { status: 'ready', stopBy: this.stopBy.bind(this) } as const;
-    this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(framework));
-  }
-
-  #closeFramework(): void {
-    this.#closingFramework ??= this.#quietly('close', () => {
-      const closing = this.#parts.closeFramework?.();
-      return closing && abortable(closing, this.#deadline.signal);
-    });
   }
 
   async #drain(waitsFullGrace: boolean): Promise<void> {
@@ -363,12 +310,10 @@ export class ServedService implements Served, RunningServer {
     this.#rejectAsClosed();
     this.#isDraining = true;
     server.draining();
-    // A closed port accepts nothing, so a grace period would only delay the service's return.
-    const drainGraceMs = this.isCutOff ? 0 : options.drainGraceMs;
-    const graceMs = drainGraceMs ?? (waitsFullGrace ? undefined : 0);
+    const graceMs = options.drainGraceMs ?? (waitsFullGrace ? undefined : 0);
     if (!signal.aborted)
       await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
-    if (drainGraceMs === undefined && !waitsFullGrace) {
+    if (options.drainGraceMs === undefined && !waitsFullGrace) {
       if (!signal.aborted)
         await this.#quietly('drain', () => abortable(this.#awaitDistantCallers(), signal));
       await server.quiet(graceMsMax, signal);
