@@ -15,6 +15,7 @@ import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { Address } from '../model/address.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
+import { Backlog } from './network/backlog.ts';
 import { Dialler } from './network/dialler.ts';
 import { DriverTally } from './driver-tally.ts';
 import { dispatch } from './dispatch.ts';
@@ -33,6 +34,7 @@ export type DrivenEngine = Pick<
   | 'step'
   | 'deadline'
   | 'timeoutAt'
+  | 'isAccusedBy'
   | 'clocks'
   | 'checkpoint'
   | 'members'
@@ -90,6 +92,7 @@ export class Driver {
   readonly #listener: DriverListener;
   readonly #alarm: Alarm;
   readonly #packets: PacketCodec;
+  readonly #backlog = new Backlog(() => this.#tick());
   readonly #dialler: Dialler;
   readonly #server: StreamServer;
   readonly #tethers = new TetherKeeper((closed) => this.#step(closed));
@@ -123,7 +126,7 @@ export class Driver {
     const countDrop = (reason: DropReason, from?: Address): void => drops.count(reason, from);
     this.#alarm = new Alarm({
       now,
-      reads: () => transport.counters.reads,
+      reads: () => transport.counters.reads + this.#backlog.ticks,
       timeoutAt: () => this.#earliest(this.#engine?.timeoutAt),
       judge: (pausedMs) => this.#judge(pausedMs),
     });
@@ -270,6 +273,20 @@ export class Driver {
   }
 
   #receive(bytes: Uint8Array, from: Address): void {
+    if (!this.#backlog.isHolding && !this.#alarm.isAfterLongPause) return this.#handle(bytes, from);
+    try {
+      const accusation = this.#packets
+        .open(bytes)
+        .messages.find((one) => this.#engine?.isAccusedBy(one));
+      if (accusation !== undefined) this.#step({ kind: 'packet', from, messages: [accusation] });
+    } catch (error) {
+      this.#crash(error);
+    }
+    // The packet is opened again later, because an earlier one may install its key.
+    this.#backlog.hold(() => this.#handle(bytes, from));
+  }
+
+  #handle(bytes: Uint8Array, from: Address): void {
     if (this.#engine === undefined) return;
     try {
       const { messages, drops } = this.#packets.open(bytes);

@@ -49,9 +49,16 @@ export function drivenNodes() {
   });
 
   async function node(
-    options: { security?: Security; streamTimeoutMs?: number; compressedBytesMin?: number } = {},
+    options: {
+      security?: Security;
+      streamTimeoutMs?: number;
+      compressedBytesMin?: number;
+      transport?: Transport;
+      ip?: string;
+      now?: () => number;
+    } = {},
   ): Promise<Node> {
-    const transport = network.transport();
+    const transport = options.transport ?? network.transport();
     const engine = new FakeEngine();
     const heard: string[] = [];
     const crashes: unknown[] = [];
@@ -71,9 +78,9 @@ export function drivenNodes() {
       compressedBytesMin: options.compressedBytesMin ?? 0,
       receiveBufferBytes: 1,
       streamTimeoutMs: options.streamTimeoutMs ?? 5_000,
-      bind: { ip: '10.0.0.1', port: 0 },
+      bind: { ip: options.ip ?? '10.0.0.1', port: 0 },
       createEngine: () => engine,
-      now: processNow,
+      now: options.now ?? processNow,
       listener,
     });
     drivers.push(driver);
