@@ -71,17 +71,18 @@ describe('a driver', () => {
     expect(await handled(4)).toEqual([0, 'suspect', 1, 'suspect']);
   });
 
-  it('handles no timeout while it holds packets', async () => {
+  it('lets no timeout and no later packet overtake the held packets', async () => {
     const one = await pausable();
     await nextTurn();
     one.engine.deadline = 0;
     perform(one, []);
     // The timer fires before the socket is read, and the last packet fills a tick.
     blockFor(5);
-    one.send(...numbers(64).map(ping));
+    one.send(...numbers(128).map(ping));
     one.pause();
     await waitFor(() => one.engine.kinds().includes('timer'));
-    expect(one.engine.kinds().slice(2)).toEqual([...Array(64).fill('packet'), 'paused', 'timer']);
+    expect(one.engine.kinds().slice(2)).toEqual([...Array(128).fill('packet'), 'paused', 'timer']);
+    expect(await one.handled(128)).toEqual(numbers(128));
   });
 });
 
