@@ -95,7 +95,6 @@ function servedService(
     // Fastify ends its own `close` with a call of the Node.js server's `close`, which is graceful from here on.
     server: nodeServerOf(root.server).closer,
     log: server.log,
-    isListening: () => root.server.listening,
     address,
     register: (marked) => registry.register(marked(serviceInput(options, ownCheck, address()))),
     // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this

@@ -10,8 +10,7 @@ import { registryDefaults } from '../../registry/options/registry-options.ts';
 import { resolveService } from '../../registry/options/service-options.ts';
 import { healthPathDefault, judgeServeOptions } from '../../registry/serving/serve-options.ts';
 import type { ServeOptions } from '../../registry/serving/serve-options.ts';
-import { ownCheckOf } from '../../registry/serving/node-server.ts';
-import { anyAddress, serviceOptionsOf } from '../../registry/serving/server-service.ts';
+import { anyAddress, ownCheckOf, serviceOptionsOf } from '../../registry/serving/server-service.ts';
 import type { OwnCheck } from '../../registry/serving/server-service.ts';
 
 /**

@@ -1,11 +1,8 @@
 /** Prepares a server of `node:http`, `https`, `http2` or `net` for serving. */
 
-import cluster from 'node:cluster';
 import { errorMonitor } from 'node:events';
 import type { EventEmitter } from 'node:events';
 import type { AddressInfo, Server } from 'node:net';
-import { Server as TlsServer } from 'node:tls';
-import type { TlsOptions } from 'node:tls';
 
 import { inNextTurn, nextTick } from '../../system/next-turn.ts';
 import { interceptDispose } from './bypassed-close.ts';
@@ -16,8 +13,8 @@ import { progressInterceptor } from './progress.ts';
 import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService } from './served-service.ts';
-import { addressInfo, directCheckOf } from './server-service.ts';
-import type { Endpoint, OwnCheck } from './server-service.ts';
+import { addressInfo, ownCheckOf } from './server-service.ts';
+import type { Endpoint } from './server-service.ts';
 import { protocolOf, Traffic } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
 
@@ -47,44 +44,6 @@ export function nodeEndpoint(server: Server, options: ServeOptions): Endpoint {
       };
     },
   };
-}
-
-/**
- * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
- * this process. Otherwise, the check calls the `health` function directly.
- */
-export function ownCheckOf(server: Server, options: ServeOptions): OwnCheck {
-  const { healthPath: path = healthPathDefault } = options;
-  const protocol = protocolOf(server);
-  const isTls = server instanceof TlsServer;
-  // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
-  const { isWorker } = cluster;
-  if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
-    return directCheckOf({
-      health: () => {
-        if (hasLostPort(server)) throw new Error('The server does not listen.');
-        return options.health?.();
-      },
-    });
-  }
-  return { path, isTls, isHttp2: protocol === 'HTTP/2' };
-}
-
-/**
- * Whether the port has closed without a drain, as by `Server.prototype.close.call(server)`. The services must not stop
- * then, because the program may listen again.
- */
-function hasLostPort(server: Server): boolean {
-  return !server.listening && nodeServerOf(server).closer.services.size > 0;
-}
-
-/**
- * Whether a TLS handshake can succeed without a client certificate and without a server name. A server that has no
- * default certificate chooses one by SNI, and only the application knows which names it accepts.
- */
-function acceptsAnyClient(server: TlsServer): boolean {
-  const { requestCert, cert, pfx } = server as TlsOptions;
-  return requestCert !== true && (cert ?? pfx) !== undefined;
 }
 
 /** Returns what all services of a server share. Prepares the server on first use. */

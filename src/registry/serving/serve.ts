@@ -42,7 +42,6 @@ export async function serve(
     lifetimes: lifetimesOf(registry),
     server: endpoint.share(),
     log,
-    isListening: () => endpoint.isListening(),
     address: () => endpoint.address(),
     // The cast is safe, because `register` takes the same options for a service name and for a definition.
     register: (marked) =>

@@ -60,7 +60,6 @@ export interface ServedParts {
   readonly lifetimes: readonly Lifetime[];
   readonly server: SharedServer;
   readonly log: Pick<NodeLogger, 'warn'>;
-  isListening(): boolean;
   address(): AddressInfo;
   /** Registers the service, with options that have gone through `marked`. */
   register(marked: <T extends ServiceOptions>(options: T) => T): Promise<Registration>;
@@ -289,7 +288,7 @@ export class ServedService implements Served, RunningServer {
     const asked = this.health({ isOwnCheck: true }).then(({ code }) => (isWell = code !== 503));
     // A `health` function that hangs once must not keep the server out for ever.
     await within(healthMsMax, asked);
-    return isWell && this.#isWanted && this.#parts.isListening();
+    return isWell && this.#isWanted;
   }
 
   async #stop(): Promise<void> {

@@ -1,7 +1,10 @@
 /** Builds the service registration for a server: its address, its port and its checks. */
 
-import type { AddressInfo } from 'node:net';
+import cluster from 'node:cluster';
+import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { Server as TlsServer } from 'node:tls';
+import type { TlsOptions } from 'node:tls';
 
 import { formatAddress } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -11,8 +14,10 @@ import type { ServiceOptions } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { ownCheckHeader } from './health.ts';
+import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService, SharedServer } from './served-service.ts';
+import { protocolOf } from './traffic.ts';
 
 /** How a server's health is checked: by an HTTP request to its health route, or by a function call. */
 export type OwnCheck =
@@ -35,10 +40,35 @@ export interface Endpoint {
 /** A dummy address, used to validate the options of a server that is not listening yet. */
 export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
 
+/**
+ * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
+ * this process. Otherwise, the check calls the `health` function directly.
+ */
+export function ownCheckOf(server: Server, options: ServeOptions): OwnCheck {
+  const { healthPath: path = healthPathDefault } = options;
+  const protocol = protocolOf(server);
+  const isTls = server instanceof TlsServer;
+  // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
+  const { isWorker } = cluster;
+  if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
+    return directCheckOf(options);
+  }
+  return { path, isTls, isHttp2: protocol === 'HTTP/2' };
+}
+
 /** The built-in check that calls `health` without a request. */
 export function directCheckOf({ health }: ServeOptions): OwnCheck {
   // `health` gets no signal, so a call that hangs is abandoned. Otherwise the check would never run again.
   return { run: (signal) => abortable(Promise.resolve(health?.()), signal) };
+}
+
+/**
+ * Whether a TLS handshake can succeed without a client certificate and without a server name. A server that has no
+ * default certificate chooses one by SNI, and only the application knows which names it accepts.
+ */
+function acceptsAnyClient(server: TlsServer): boolean {
+  const { requestCert, cert, pfx } = server as TlsOptions;
+  return requestCert !== true && (cert ?? pfx) !== undefined;
 }
 
 export function serviceOptionsOf(

@@ -1,4 +1,4 @@
-/** However a program closes a served server, callers stop finding it. */
+/** What happens to a service if its server closes without a call of `server.close()`. */
 
 import { once } from 'node:events';
 import * as http from 'node:http';
@@ -7,8 +7,6 @@ import * as https from 'node:https';
 import * as net from 'node:net';
 import { fileURLToPath } from 'node:url';
 
-import fastify from 'fastify';
-import folkmoot from 'folkmoot/fastify';
 import { describe, expect, it } from 'vitest';
 
 import { certificates } from '../../support/certificates.ts';
@@ -24,7 +22,7 @@ describe.concurrent.each<[string, () => net.Server]>([
   ['http2', () => http2.createServer()],
   ['secure http2', () => http2.createSecureServer(certificates.server)],
   ['net', () => net.createServer()],
-])('a server of %s', (_kind, create) => {
+])('a server of %s', (kind, create) => {
   it.each<[string, (server: net.Server, listen: AbortController) => unknown]>([
     ['is disposed of', (server) => server[Symbol.asyncDispose]()],
     ['has its signal aborted', (_, listen) => listen.abort()],
@@ -49,7 +47,11 @@ describe.concurrent.each<[string, () => net.Server]>([
     const handOver = async () => steps.push('hand over');
     const close = () =>
       new Promise((done) => Object.getPrototypeOf(server).close.call(server, done));
-    const served = await one.registry.serve('web', server.listen(0, ip), { check, handOver });
+    const served = await one.registry.serve('web', server.listen(0, ip), {
+      check,
+      handOver,
+      ...(kind === 'net' && { health: () => server.listening }),
+    });
     const [port, { signal }, registration] = [portOf(server), served, await served.registered];
     await one.registry.waitFor('web');
     await close();
@@ -65,44 +67,18 @@ describe.concurrent.each<[string, () => net.Server]>([
   });
 });
 
-it.concurrent.each(['serve', 'Fastify'])(
-  'an expired service of %s stays deregistered until its port opens again',
-  { tags: 'long' },
-  async (kind) => {
-    await using one = await member();
-    const { registry } = one;
-    let callsWhileExpired = 0;
-    const health = () => void (callsWhileExpired += Number(registry.registrations.size === 0));
-    const options = { health, check: { ...check, deregisterCriticalAfterMs: 1_000 } };
-    const app = fastify();
-    if (kind === 'serve') await registry.serve('web', app.server, options);
-    else await app.register(folkmoot, { registry, service: 'web', ...options });
-    await app.listen({ host: ip, port: 0 });
-    await registry.waitFor('web');
-    const port = portOf(app.server);
-    let expiries = 0;
-    registry.expired$.subscribe(() => (expiries += 1));
-    callsWhileExpired = 0;
-    http.Server.prototype.close.call(app.server);
-    await waitFor(() => callsWhileExpired >= 2);
-    expect([registry.registrations.size, expiries]).toEqual([0, 1]);
-    app.server.listen(port, ip);
-    expect(await registry.waitFor('web')).toMatchObject([{ port }]);
-  },
-);
-
-it('a server of net passes its check while a graceful close waits for a connection', async () => {
+it('a service stays healthy if another server takes over its port', async () => {
   await using one = await member();
   const server = net.createServer().listen(0, ip);
+  const close = server.close.bind(server);
   let callsWhileClosed = 0;
   const health = () => void (callsWhileClosed += Number(!server.listening));
-  const served = await one.registry.serve('web', server, { check, health });
-  const socket = net.connect(portOf(server), ip);
-  await once(server, 'connection');
-  server.close();
-  await waitFor(() => callsWhileClosed >= 4);
-  expect(served.registration?.instance).toMatchObject({ mode: 'draining', status: 'passing' });
-  socket.destroy();
+  await one.registry.serve('web', server, { check, health });
+  const port = portOf(server);
+  await once(close(), 'close');
+  await using successor = net.createServer().listen(port, ip);
+  await waitFor(() => callsWhileClosed >= 8);
+  expect(await one.registry.waitFor('web')).toMatchObject([{ port: portOf(successor) }]);
 });
 
 it("an HTTP/2 server keeps the program's own way to dispose of it", async () => {
