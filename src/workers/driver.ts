@@ -56,6 +56,8 @@ export interface DriverOptions {
   readonly compressedBytesMin: number;
   readonly receiveBufferBytes: number;
   readonly streamTimeoutMs: number;
+  /** On the application's thread, a pause is usually its work, and a held packet would wait for more of that. */
+  readonly hasOwnThread?: boolean | undefined;
   /** The address to listen on. */
   readonly bind: Address;
   /** Creates the engine once the port is known. */
@@ -126,7 +128,7 @@ export class Driver {
     const countDrop = (reason: DropReason, from?: Address): void => drops.count(reason, from);
     this.#alarm = new Alarm({
       now,
-      reads: () => transport.counters.reads + this.#backlog.ticks,
+      reads: () => transport.counters.reads,
       timeoutAt: () => this.#earliest(this.#engine?.timeoutAt),
       judge: (pausedMs) => this.#judge(pausedMs),
     });
@@ -273,7 +275,8 @@ export class Driver {
   }
 
   #receive(bytes: Uint8Array, from: Address): void {
-    if (!this.#backlog.isHolding && !this.#alarm.isAfterLongPause) return this.#handle(bytes, from);
+    const wasPaused = this.#options.hasOwnThread === true && this.#alarm.isAfterLongPause;
+    if (!this.#backlog.isHolding && !wasPaused) return this.#handle(bytes, from);
     try {
       const accusation = this.#packets
         .open(bytes)
@@ -358,6 +361,7 @@ export class Driver {
 
   /** Passes an input to the engine, and acts on the engine's outputs. Any input that arrives meanwhile is queued. */
   #step(input: Input): void {
+    if (!this.#isStepping && mustFollowPackets(input)) this.#backlog.release();
     if (this.#engine === undefined) return;
     if (this.#isStepping) return void this.#inputs.push(input);
     this.#isStepping = true;
@@ -402,6 +406,11 @@ export class Driver {
       fields: { grantedBytes: granted, wantedBytes: wanted },
     });
   }
+}
+
+/** A new event needs the Lamport times of the packets before it, and a timeout needs their acks. A ping needs neither. */
+function mustFollowPackets(input: Input): boolean {
+  return input.kind === 'stream-request' ? input.message.kind !== 'ping' : input.kind !== 'packet';
 }
 
 /** Copies the coordinates of the named members, or of all members if `names` is undefined. */

@@ -15,8 +15,6 @@ export const heldPacketsMax = 1_024;
 export class Backlog {
   readonly #now: () => number;
   readonly #held: (() => void)[] = [];
-  /** Grows while packets are held, so that the alarm handles no timeout whose answer is among them. */
-  ticks = 0;
 
   constructor(now: () => number) {
     this.#now = now;
@@ -35,16 +33,16 @@ export class Backlog {
     const before = this.#held.length;
     inNextTurn(() => {
       const { length } = this.#held;
-      if (length - before < packetsPerTick || length >= heldPacketsMax) this.#release();
-      if (!this.isHolding) return;
-      this.ticks += 1;
-      this.#awaitEmptySocket();
+      if (length - before < packetsPerTick || length >= heldPacketsMax) {
+        // After another pause, a newer accusation may wait in the socket.
+        this.release(this.#now() + heartbeatMs);
+      }
+      if (this.isHolding) this.#awaitEmptySocket();
     });
   }
 
-  /** Stops at another pause, because a newer accusation may then wait in the socket. */
-  #release(): void {
-    const endsAt = this.#now() + heartbeatMs;
+  /** Handles the packets in the order of their arrival. */
+  release(endsAt = Infinity): void {
     while (this.isHolding && this.#now() < endsAt) this.#held.shift()?.();
   }
 }

@@ -8,23 +8,24 @@ import { describe, expect, it } from 'vitest';
 import type { PacketMessage } from '../../../src/model/message.ts';
 import { processNow } from '../../../src/system/process-now.ts';
 import { codec } from '../../../src/wire/codec.ts';
+import { sealStream } from '../../../src/wire/stream.ts';
 import { Backlog, heldPacketsMax } from '../../../src/workers/network/backlog.ts';
 import { UdpTcpTransport } from '../../../src/workers/network/udp-tcp-transport.ts';
 import { blockFor } from '../../integration/support/busy.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { Scene } from '../core/scene.ts';
-import { drivenNodes, perform, ping } from './driven-nodes.ts';
+import { drivenNodes, perform, ping, plain } from './driven-nodes.ts';
 
 const suspect = { kind: 'suspect', node: 'a', from: 'b', incarnation: 1 } as const;
 const numbers = (length: number) => Array.from({ length }, (_, index) => index);
 
 describe('a driver', () => {
-  const { node } = drivenNodes();
+  const { node, network } = drivenNodes();
 
-  async function pausable() {
+  async function pausable(hasOwnThread = true) {
     let now = processNow();
     const transport = new UdpTcpTransport({ receiveBufferBytes: 1024 * 1024 });
-    const one = await node({ transport, ip: '127.0.0.1', now: () => now });
+    const one = await node({ transport, hasOwnThread, ip: '127.0.0.1', now: () => now });
     return {
       ...one,
       pause: (ms = 4_000) => void (now += ms),
@@ -55,6 +56,39 @@ describe('a driver', () => {
     send(ping(0), suspect);
     pause(1_000);
     expect(await handled(2)).toEqual([0, 'suspect']);
+  });
+
+  it("keeps the order on the application's thread", async () => {
+    const { pause, send, handled } = await pausable(false);
+    send(ping(0), suspect);
+    pause();
+    expect(await handled(2)).toEqual([0, 'suspect']);
+  });
+
+  it('handles the held packets before a command', async () => {
+    const one = await pausable();
+    one.send(...numbers(100).map(ping));
+    one.pause();
+    while (one.transport.counters.packetsReceived === 0) await nextTurn();
+    perform(one, []);
+    const packets = Array(one.transport.counters.packetsReceived).fill('packet');
+    expect(one.engine.kinds()).toEqual(['start', ...packets, 'command']);
+  });
+
+  it.each([
+    [ping(0), ['stream-request', 'packet']],
+    [{ kind: 'user', payload: Uint8Array.of(1) } as const, ['packet', 'stream-request']],
+  ])('lets only a ping over TCP overtake a held packet: $kind', async (request, expected) => {
+    let now = processNow();
+    const one = await node({ hasOwnThread: true, now: () => now });
+    const quiet = { data: () => {}, ended: () => {}, closed: () => {} };
+    const connection = network().transport().dial(one.address, quiet);
+    await waitFor(() => one.driver.stats().streamsServed === 1);
+    one.transport.send(codec.encode(ping(1)), one.address);
+    connection.write(sealStream(request, { security: plain, compression: false, isDialer: true }));
+    now += 4_000;
+    await waitFor(() => one.engine.steps.length >= 3);
+    expect(one.engine.kinds().slice(1, 3)).toEqual(expected);
   });
 
   it('looks for a new suspicion if it is paused again while it catches up', async () => {

@@ -55,6 +55,7 @@ export function drivenNodes() {
       compressedBytesMin?: number;
       transport?: Transport;
       ip?: string;
+      hasOwnThread?: boolean;
       now?: () => number;
     } = {},
   ): Promise<Node> {
@@ -79,6 +80,7 @@ export function drivenNodes() {
       receiveBufferBytes: 1,
       streamTimeoutMs: options.streamTimeoutMs ?? 5_000,
       bind: { ip: options.ip ?? '10.0.0.1', port: 0 },
+      hasOwnThread: options.hasOwnThread,
       createEngine: () => engine,
       now: options.now ?? processNow,
       listener,
