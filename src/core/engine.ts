@@ -6,7 +6,7 @@
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Member } from '../model/member.ts';
-import type { PacketMessage, StreamMessage } from '../model/message.ts';
+import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
 import { AccusationReplies } from './membership/accusation-replies.ts';
 import { Announcements } from './membership/announcements.ts';
@@ -156,13 +156,6 @@ export class Engine {
   get timeoutAt(): number {
     const { deadlines } = this.#ctx;
     return this.#prober.isStart(deadlines.first) ? deadlines.afterNext : deadlines.next;
-  }
-
-  /** Whether a message is a suspicion that this node has not refuted yet. */
-  isAccusedBy(message: PacketMessage): boolean {
-    if (message.kind !== 'suspect') return false;
-    const self = this.#ctx.members.get(this.#ctx.options.name);
-    return message.node === self?.name && message.incarnation >= self.incarnation;
   }
 
   /** All known nodes, including this node. A node whose `memberState` is `none` is not in Serf's member list. */

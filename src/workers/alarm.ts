@@ -37,7 +37,6 @@ export interface AlarmOptions {
 export class Alarm {
   readonly #options: AlarmOptions;
   #timer: NodeJS.Timeout | undefined;
-  /** When the timer is due. During a drain, when the previous tick began. */
   #wakeAt = Infinity;
   #deadline = Infinity;
   #isDraining = false;
@@ -54,11 +53,6 @@ export class Alarm {
   /** The longest time for which the timer or an event loop tick was delayed, in ms. */
   get pausedMsMax(): number {
     return this.#pausedMsMax;
-  }
-
-  /** Whether a pause has just ended that was long enough for this node to be suspected. */
-  get isAfterLongPause(): boolean {
-    return this.#options.now() - this.#wakeAt > heartbeatMs;
   }
 
   /**
@@ -130,7 +124,6 @@ export class Alarm {
       if (this.#isStopped) return;
       // If the process was paused during this tick, run one more tick to read the data that arrived meanwhile.
       const tickPauseMs = this.#pauseSince(tickAt);
-      this.#wakeAt = tickAt;
       const longestMs = Math.max(pausedMs, tickPauseMs);
       const isDry = tickPauseMs === 0 && this.#options.reads() === readsBefore;
       if (!isDry && tick < drainTicksMax) this.#drain(longestMs, tick + 1);

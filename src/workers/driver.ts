@@ -15,7 +15,6 @@ import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { Address } from '../model/address.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
-import { Backlog } from './network/backlog.ts';
 import { Dialler } from './network/dialler.ts';
 import { DriverTally } from './driver-tally.ts';
 import { dispatch } from './dispatch.ts';
@@ -34,7 +33,6 @@ export type DrivenEngine = Pick<
   | 'step'
   | 'deadline'
   | 'timeoutAt'
-  | 'isAccusedBy'
   | 'clocks'
   | 'checkpoint'
   | 'members'
@@ -56,8 +54,6 @@ export interface DriverOptions {
   readonly compressedBytesMin: number;
   readonly receiveBufferBytes: number;
   readonly streamTimeoutMs: number;
-  /** On the application's thread, a pause is usually its work, and a held packet would wait for more of that. */
-  readonly hasOwnThread?: boolean | undefined;
   /** The address to listen on. */
   readonly bind: Address;
   /** Creates the engine once the port is known. */
@@ -94,7 +90,6 @@ export class Driver {
   readonly #listener: DriverListener;
   readonly #alarm: Alarm;
   readonly #packets: PacketCodec;
-  readonly #backlog = new Backlog(() => this.#tick());
   readonly #dialler: Dialler;
   readonly #server: StreamServer;
   readonly #tethers = new TetherKeeper((closed) => this.#step(closed));
@@ -275,21 +270,6 @@ export class Driver {
   }
 
   #receive(bytes: Uint8Array, from: Address): void {
-    const wasPaused = this.#options.hasOwnThread === true && this.#alarm.isAfterLongPause;
-    if (!this.#backlog.isHolding && !wasPaused) return this.#handle(bytes, from);
-    try {
-      const accusation = this.#packets
-        .open(bytes)
-        .messages.find((one) => this.#engine?.isAccusedBy(one));
-      if (accusation !== undefined) this.#step({ kind: 'packet', from, messages: [accusation] });
-    } catch (error) {
-      this.#crash(error);
-    }
-    // The packet is opened again later, because an earlier one may install its key.
-    this.#backlog.hold(() => this.#handle(bytes, from));
-  }
-
-  #handle(bytes: Uint8Array, from: Address): void {
     if (this.#engine === undefined) return;
     try {
       const { messages, drops } = this.#packets.open(bytes);
@@ -361,7 +341,6 @@ export class Driver {
 
   /** Passes an input to the engine, and acts on the engine's outputs. Any input that arrives meanwhile is queued. */
   #step(input: Input): void {
-    if (!this.#isStepping && mustFollowPackets(input)) this.#backlog.release();
     if (this.#engine === undefined) return;
     if (this.#isStepping) return void this.#inputs.push(input);
     this.#isStepping = true;
@@ -406,11 +385,6 @@ export class Driver {
       fields: { grantedBytes: granted, wantedBytes: wanted },
     });
   }
-}
-
-/** A new event needs the Lamport times of the packets before it, and a timeout needs their acks. A ping needs neither. */
-function mustFollowPackets(input: Input): boolean {
-  return input.kind === 'stream-request' ? input.message.kind !== 'ping' : input.kind !== 'packet';
 }
 
 /** Copies the coordinates of the named members, or of all members if `names` is undefined. */

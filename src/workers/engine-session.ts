@@ -32,7 +32,6 @@ export interface SessionDependencies {
   readonly transport: Transport;
   readonly post: (message: ToHost) => void;
   readonly receipts: Receipts;
-  readonly hasOwnThread?: boolean;
   /** Called when the engine threw an error. */
   readonly crashed: (error: unknown) => void;
   /** Called when the sockets were closed at the request of the main thread. */
@@ -103,7 +102,6 @@ export class EngineSession {
       compressedBytesMin: options.compressedBytesMin,
       receiveBufferBytes: options.receiveBufferBytes,
       streamTimeoutMs: options.engine.streamTimeoutMs,
-      hasOwnThread: dependencies.hasOwnThread,
       bind: options.bind,
       now: processClock(),
       snapshot: this.#snapshot,

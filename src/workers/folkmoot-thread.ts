@@ -50,7 +50,6 @@ export async function startSession(
       transport: new UdpTcpTransport(options),
       post: (message) => port.postMessage(codec.encode(message)),
       receipts: new Receipts(receipts),
-      hasOwnThread: true,
       crashed: (error) => {
         // Rethrow on purpose. The uncaught error ends this thread, and so the main thread learns of the crash.
         throw error;

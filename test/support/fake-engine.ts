@@ -23,7 +23,6 @@ export class FakeEngine implements DrivenEngine, SimulatedEngine {
   queued = 0;
   /** Returns the outputs of each step. */
   react: (input: Input, now: number) => readonly Output[] = () => [];
-  isAccusedBy: DrivenEngine['isAccusedBy'] = ({ kind }) => kind === 'suspect';
 
   get timeoutAt(): number {
     return this.deadline;

@@ -70,19 +70,3 @@ it.each([
     expect(reads.mock.calls.length > 0).toBe(drains);
   },
 );
-
-it('a long drain of short ticks is no long pause', async () => {
-  let [now, reads] = [0, 0];
-  const seen: boolean[] = [];
-  const alarm: Alarm = new Alarm({
-    now: () => now,
-    reads: () => ((now += 10), (reads += 1)),
-    timeoutAt: () => 0,
-    judge: () => (seen.push(alarm.isAfterLongPause), Infinity),
-  });
-  alarm.set(0);
-  await waitFor(() => seen.length > 0);
-  alarm.stop();
-  expect(now).toBeGreaterThan(2_000);
-  expect(seen[0]).toBe(false);
-});

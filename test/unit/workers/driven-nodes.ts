@@ -49,17 +49,9 @@ export function drivenNodes() {
   });
 
   async function node(
-    options: {
-      security?: Security;
-      streamTimeoutMs?: number;
-      compressedBytesMin?: number;
-      transport?: Transport;
-      ip?: string;
-      hasOwnThread?: boolean;
-      now?: () => number;
-    } = {},
+    options: { security?: Security; streamTimeoutMs?: number; compressedBytesMin?: number } = {},
   ): Promise<Node> {
-    const transport = options.transport ?? network.transport();
+    const transport = network.transport();
     const engine = new FakeEngine();
     const heard: string[] = [];
     const crashes: unknown[] = [];
@@ -79,10 +71,9 @@ export function drivenNodes() {
       compressedBytesMin: options.compressedBytesMin ?? 0,
       receiveBufferBytes: 1,
       streamTimeoutMs: options.streamTimeoutMs ?? 5_000,
-      bind: { ip: options.ip ?? '10.0.0.1', port: 0 },
-      hasOwnThread: options.hasOwnThread,
+      bind: { ip: '10.0.0.1', port: 0 },
       createEngine: () => engine,
-      now: options.now ?? processNow,
+      now: processNow,
       listener,
     });
     drivers.push(driver);
