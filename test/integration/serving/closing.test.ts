@@ -81,6 +81,31 @@ it('a service stays healthy if another server takes over its port', async () => 
   expect(await one.registry.waitFor('web')).toMatchObject([{ port: portOf(successor) }]);
 });
 
+it("a stop closes a port that the prototype's listen has opened again", async () => {
+  await using one = await member();
+  const server = net.createServer().listen(0, ip);
+  const served = await one.registry.serve('web', server);
+  const port = portOf(server);
+  await once(net.Server.prototype.close.call(server), 'close');
+  await once(net.Server.prototype.listen.call(server, { port, host: ip }), 'listening');
+  await served.stop();
+  expect(server.listening).toBe(false);
+});
+
+it("a stop cuts off a hanging request after two calls of the prototype's close", async () => {
+  await using one = await member();
+  const server = http.createServer().listen(0);
+  const served = await one.registry.serve('web', server, { drainGraceMs: 0 });
+  const port = portOf(server);
+  // Without a host, `listen` opens the port before the event `close` fires.
+  await once(net.Server.prototype.close.call(server).listen(port), 'close');
+  http.get({ host: ip, port, agent: false }).on('error', () => {});
+  await once(server, 'request');
+  net.Server.prototype.close.call(server);
+  await served.stop({ timeoutMs: 500 });
+  expect(one.warnings).toContainEqual(expect.stringContaining('that were cut off: 1.'));
+});
+
 it("an HTTP/2 server keeps the program's own way to dispose of it", async () => {
   await using one = await member();
   const own = async (): Promise<void> => {};
