@@ -10,15 +10,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/index.ts';
-import { createRegistry } from '../../src/registry/index.ts';
 import type { Registry } from '../../src/registry/index.ts';
-import { startCluster } from '../../src/testing/index.ts';
-
-async function play(program: (registry: Registry) => Promise<void>): Promise<void> {
-  const options = { nodes: ['one'], seed: 1, node: { logger: false } } as const;
-  const cluster = await startCluster(options, (node) => createRegistry(node));
-  await cluster.call('one', program);
-}
+import { play } from './one-server.ts';
 
 const closed = { code: 'ERR_STATE', details: { state: 'closed' } };
 
@@ -77,105 +70,6 @@ describe('a served server whose port is in use', () => {
       expect(server.listening).toBe(false);
     }),
   );
-});
-
-describe('a search for a free port', () => {
-  const idsIn = (registry: Registry) => [...registry.registrations.keys()].sort();
-
-  it.each([true, false])('lists only the attempt that succeeds; with close: %s', (closes) =>
-    play(async (registry) => {
-      for (const port of [80, 81]) createServer().listen(port);
-      const server = createServer();
-      await registry.serve('web', server, { id: 'web-1' });
-      for (const port of [80, 81, 82]) {
-        for (const id of [`web-${port}`, `${port}-v2`]) await registry.serve('web', server, { id });
-        await once(server.listen(port), port < 82 ? 'error' : 'listening');
-        if (port < 82 && closes) await once(server.close(), 'close');
-      }
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual(['82-v2', 'web-1', 'web-82']);
-      expect(readinessOf(registry).status).toBe('ready');
-    }),
-  );
-
-  it.each<[string, (port: number) => string[]]>([
-    ['equal ids', () => ['web']],
-    ['two ids with the port', (port) => [`a-${port}`, `b-${port}`]],
-  ])('may await serve after each listen, with %s', (_, idsOf) =>
-    play(async (registry) => {
-      for (const port of [80, 81]) createServer().listen(port);
-      const server = createServer().on('error', () => undefined);
-      for (const port of [80, 81, 82]) {
-        server.listen(port);
-        for (const id of idsOf(port)) await registry.serve('web', server, { id });
-      }
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual(idsOf(82));
-      expect(readinessOf(registry).status).toBe('ready');
-    }),
-  );
-
-  it.each([1, 2])(
-    'keeps `web-80` beside `web-443` if it gets port 80 after %i failures',
-    (failures) =>
-      play(async (registry) => {
-        const predecessor = createServer().listen(80);
-        const server = createServer();
-        await registry.serve('web', server, { id: 'web-80' });
-        await once(server.listen(80), 'error');
-        await registry.serve('web', server, { id: 'web-443', port: 443 });
-        if (failures > 1) await once(server.listen(80), 'error');
-        predecessor.close();
-        await once(server.listen(80), 'listening');
-        await sleep(1_000);
-        expect(idsIn(registry)).toEqual(['web-443', 'web-80']);
-      }),
-  );
-
-  it('keeps all services if it calls serve only before the first attempt', () =>
-    play(async (registry) => {
-      createServer().listen(80);
-      const server = createServer();
-      for (const id of ['web-80', 'web-443']) await registry.serve('web', server, { id });
-      await once(server.listen(80), 'error');
-      await once(server.listen(81), 'listening');
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual(['web-443', 'web-80']);
-    }));
-
-  it.each([
-    ['web-81', 81],
-    ['web-80', 80],
-  ])('replaces `web-80` with `%s` if it then listens on port %i', (id, port) =>
-    play(async (registry) => {
-      const predecessor = createServer().listen(80);
-      const server = createServer();
-      const failed = await registry.serve('web', server, { id: 'web-80' });
-      await once(server.listen(80), 'error');
-      predecessor.close();
-      if (port !== 80) await once(server.listen(port), 'listening');
-      await registry.serve('web', server, { id });
-      if (port === 80) server.listen(port);
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual([id]);
-      expect(failed.signal.aborted).toBe(true);
-    }),
-  );
-
-  it('keeps the services of one name that are added between and after the attempts', () =>
-    play(async (registry) => {
-      const predecessor = createServer().listen(80);
-      const server = createServer();
-      await registry.serve('web', server, { id: 'web-80' });
-      await once(server.listen(80), 'error');
-      await once(server.close(), 'close');
-      for (const id of ['admin-80', 'web-801-2']) await registry.serve('web', server, { id });
-      predecessor.close();
-      await once(server.listen(80), 'listening');
-      await registry.serve('web', server, { id: 'web-443', port: 443 });
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual(['admin-80', 'web-443', 'web-80', 'web-801-2']);
-    }));
 });
 
 describe('a served server that closes before it has listened', () => {

@@ -6,7 +6,7 @@
 interface Service {
   readonly id: string;
   readonly awaitsListen: boolean;
-  retire(): void;
+  replaceWith(successor: Service): void;
 }
 
 export class PortSearch {
@@ -14,6 +14,7 @@ export class PortSearch {
   readonly #services: ReadonlySet<Service>;
   /** The first port on which the server has tried to listen for a service, unless it has got that port. */
   readonly #failedPorts = new WeakMap<Service, number | undefined>();
+  #lastPort: number | undefined;
   /** The port of the last attempt, if that has failed. */
   #lastFailedPort: number | undefined;
 
@@ -24,7 +25,8 @@ export class PortSearch {
   /** Called when the server has got a new service. */
   added(service: Service): void {
     for (const other of this.#services) {
-      if (other.id === service.id && this.#failedPorts.get(other) !== undefined) other.retire();
+      if (other.id === service.id && this.#failedPorts.get(other) !== undefined)
+        other.replaceWith(service);
     }
     // The attempt may have failed while the program awaited the `serve` of another service.
     const port = this.#lastFailedPort;
@@ -34,6 +36,7 @@ export class PortSearch {
 
   /** Called with the outcome of an attempt to listen. */
   tried(port: number | undefined, isListening: boolean): void {
+    this.#lastPort = port;
     this.#lastFailedPort = isListening ? undefined : port;
     for (const service of this.#services) {
       const first = this.#failedPorts.get(service) ?? (service.awaitsListen ? port : undefined);
@@ -49,16 +52,22 @@ export class PortSearch {
       // Until the program has tried another port, it may still get this one.
       if (port === undefined || port === this.#lastFailedPort) continue;
       const isSuccessor = (later: Service): boolean =>
-        this.#failedPorts.get(later) !== port && differOnlyInPort(service.id, later.id, port);
-      if (services.slice(index + 1).some(isSuccessor)) service.retire();
+        this.#failedPorts.get(later) !== port && this.#differOnlyInPort(service.id, later.id, port);
+      const successor = services.slice(index + 1).find(isSuccessor);
+      if (successor !== undefined) service.replaceWith(successor);
     }
   }
-}
 
-function differOnlyInPort(failedId: string, laterId: string, failedPort: number): boolean {
-  const [before, now] = [failedId.split(/(\d+)/), laterId.split(/(\d+)/)];
-  return (
-    before.length === now.length &&
-    before.every((part, index) => part === now[index] || part === `${failedPort}`)
-  );
+  /** An id with a port that the server has not tried, such as a mapped one, belongs to a further service. */
+  #differOnlyInPort(failedId: string, laterId: string, failedPort: number): boolean {
+    const isTried = (part: string | undefined): boolean =>
+      part === `${this.#lastPort}` || part === '0';
+    const [before, now] = [failedId.split(/(\d+)/), laterId.split(/(\d+)/)];
+    return (
+      before.length === now.length &&
+      before.every(
+        (part, index) => part === now[index] || (part === `${failedPort}` && isTried(now[index])),
+      )
+    );
+  }
 }

@@ -1,5 +1,6 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
+import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -87,20 +88,25 @@ export class ServedService implements Served, RunningServer {
   #closingFramework: Promise<void> | undefined;
   #deregistering: Promise<void> | undefined;
   #isDraining = false;
+  /** The service of a later attempt to listen, which has replaced this one. */
+  #successor: ServedService | undefined;
 
   constructor(parts: ServedParts) {
     this.#parts = parts;
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
     for (const other of parts.server.services) {
       // The program calls `serve` for each attempt to listen.
-      if (other.wasClosed && other.id === this.id) other.retire();
+      if (other.wasClosed && other.id === this.id) {
+        other.#retire();
+        other.suspend();
+      }
     }
     parts.server.services.add(this);
     parts.server.portSearch?.added(this);
   }
 
   get registered(): Promise<Registration> {
-    return this.#registered.promise;
+    return this.#latest.#registered.promise;
   }
 
   get awaitsListen(): boolean {
@@ -116,11 +122,11 @@ export class ServedService implements Served, RunningServer {
   }
 
   get registration(): Registration | undefined {
-    return this.#registration;
+    return this.#latest.#registration;
   }
 
   get signal(): AbortSignal {
-    return this.#closing.signal;
+    return this.#latest.#closing.signal;
   }
 
   get isDraining(): boolean {
@@ -202,13 +208,13 @@ export class ServedService implements Served, RunningServer {
     this.#removals = this.#parts.lifetimes.map((lifetime) => lifetime.addServer(this));
   }
 
-  /** Ends the service at once, and leaves the server to its successor. */
-  retire(): void {
-    this.#isDraining = true;
-    this.#draining ??= Promise.resolve();
-    this.#stopping ??= this.deregister();
-    this.suspend();
-    this.forget();
+  /** The server goes on, so the promise and the signal that the program already holds follow the successor. */
+  replaceWith(successor: ServedService): void {
+    this.#retire();
+    this.#successor = successor;
+    successor.registered.then(this.#registered.resolve, this.#registered.reject);
+    // Listeners that abort each other directly would overflow the stack after thousands of attempts.
+    void once(successor.signal, 'abort').then(() => this.#closing.abort());
   }
 
   /** Detaches the service from its registry and its server. */
@@ -219,6 +225,10 @@ export class ServedService implements Served, RunningServer {
   }
 
   async stop(options: StopOptions = {}): Promise<void> {
+    const latest = this.#latest;
+    // During the search, or with another id, the program only cleans up after its failed attempt.
+    if (latest !== this && latest.id === this.id && !latest.awaitsListen)
+      return latest.stop(options);
     const timer = setTimeout(() => this.#deadline.abort(), stopTimeoutOf(options));
     await this.stopBy(undefined);
     clearTimeout(timer);
@@ -241,9 +251,23 @@ export class ServedService implements Served, RunningServer {
     return this.stop();
   }
 
+  get #latest(): ServedService {
+    let latest = this.#successor ?? this;
+    while (latest.#successor !== undefined) latest = latest.#successor;
+    return latest;
+  }
+
   /** Whether the service should be registered. */
   get #isWanted(): boolean {
     return !this.#isDraining && this.#parts.server.services.has(this);
+  }
+
+  /** Ends the service at once, and leaves the server to its successor. */
+  #retire(): void {
+    this.#isDraining = true;
+    this.#draining ??= Promise.resolve();
+    this.#stopping ??= this.deregister();
+    this.forget();
   }
 
   #rejectAsClosed(): void {
