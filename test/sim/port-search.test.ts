@@ -122,6 +122,17 @@ describe('a search for a free port', () => {
     }),
   );
 
+  it('ends a failed attempt with the same id if the program has closed the server', () =>
+    play(async (registry) => {
+      createServer().listen(80);
+      const server = createServer();
+      const failed = await registry.serve('web', server);
+      await once(server.listen(80), 'error');
+      await registry.serve('web', server.close().listen(81));
+      expect([failed.signal.aborted, idsIn(registry)]).toEqual([true, ['web']]);
+      await expect(failed.registered).rejects.toMatchObject({ code: 'ERR_STATE' });
+    }));
+
   it('stops the server through a failed attempt with the same id', () =>
     play(async (registry) => {
       const { server, first } = await search(registry, () => 'web');
