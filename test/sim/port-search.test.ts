@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/index.ts';
-import type { Registry } from '../../src/registry/index.ts';
+import type { Registry, Served } from '../../src/registry/index.ts';
 import { play } from './one-server.ts';
 
 describe('a search for a free port', () => {
@@ -29,22 +29,18 @@ describe('a search for a free port', () => {
     }),
   );
 
-  it.each<[string, (port: number) => string[]]>([
-    ['equal ids', () => ['web']],
-    ['two ids with the port', (port) => [`a-${port}`, `b-${port}`]],
-  ])('may await serve after each listen, with %s', (_, idsOf) =>
+  it('may await serve after each listen', () =>
     play(async (registry) => {
       for (const port of [80, 81]) createServer().listen(port);
       const server = createServer().on('error', () => undefined);
       for (const port of [80, 81, 82]) {
         server.listen(port);
-        for (const id of idsOf(port)) await registry.serve('web', server, { id });
+        for (const id of [`a-${port}`, `b-${port}`]) await registry.serve('web', server, { id });
       }
       await sleep(1_000);
-      expect(idsIn(registry)).toEqual(idsOf(82));
+      expect(idsIn(registry)).toEqual(['a-82', 'b-82']);
       expect(readinessOf(registry).status).toBe('ready');
-    }),
-  );
+    }));
 
   it.each([1, 2])(
     'keeps `web-80` beside `web-443` if it gets port 80 after %i failures',
@@ -74,53 +70,81 @@ describe('a search for a free port', () => {
       expect(idsIn(registry)).toEqual(['web-443', 'web-80']);
     }));
 
-  it.each([
-    ['web-81', 81],
-    ['web-80', 80],
-  ])('replaces `web-80` with `%s` if it then listens on port %i', (id, port) =>
+  it('replaces a failed attempt that is registered already', () =>
     play(async (registry) => {
-      const predecessor = createServer().listen(80);
+      createServer().listen(80);
       const server = createServer();
       const failed = await registry.serve('web', server, { id: 'web-80' });
       await once(server.listen(80), 'error');
-      predecessor.close();
-      if (port !== 80) await once(server.listen(port), 'listening');
-      await registry.serve('web', server, { id });
-      if (port === 80) server.listen(port);
+      await once(server.listen(81), 'listening');
+      await registry.serve('web', server, { id: 'web-81' });
       await sleep(1_000);
-      expect(idsIn(registry)).toEqual([id]);
+      expect(idsIn(registry)).toEqual(['web-81']);
       expect(failed.signal.aborted).toBe(false);
-    }),
-  );
+    }));
 
-  /** Returns the results of `serve` for the ports 80 to 82, and the first promise and signal that the program saw. */
-  async function search(registry: Registry, idOf: (port: number) => string) {
-    for (const port of [80, 81]) createServer().listen(port);
-    const server = createServer();
-    const first = await registry.serve('web', server, { id: idOf(80) });
-    const { registered, signal } = first;
-    await once(server.listen(80), 'error');
-    await registry.serve('web', server, { id: idOf(81) });
-    await once(server.listen(81), 'error');
-    const last = await registry.serve('web', server, { id: idOf(82) });
-    await once(server.listen(82), 'listening');
-    await last.registered;
-    return { server, first, last, registered, signal };
+  /** Calls `serve` for each attempt, from port 1,000 upwards. Returns the results once the server listens. */
+  async function search(
+    registry: Registry,
+    busyPorts: number,
+    idOf = (port: number) => `web-${port}`,
+  ) {
+    const [server, attempts] = [createServer(), [] as Served[]];
+    for (let port = 1_000; port <= 1_000 + busyPorts; port += 1) {
+      const isBusy = port < 1_000 + busyPorts;
+      if (isBusy) createServer().listen(port);
+      attempts.push(await registry.serve('web', server, { id: idOf(port) }));
+      await once(server.listen(port), isBusy ? 'error' : 'listening');
+    }
+    return { server, attempts, first: attempts[0]!, last: attempts.at(-1)! };
   }
 
-  it.each<[string, (port: number) => string]>([
-    ['equal ids', () => 'web'],
-    ['the port in the id', (port) => `web-${port}`],
-  ])("gives a failed attempt its successor's registration and abort, with %s", (_, idOf) =>
-    play(async (registry) => {
-      const { first, last, registered, signal } = await search(registry, idOf);
-      expect(await registered).toBe(last.registration);
-      expect(first.registration).toBe(last.registration);
-      expect(signal.aborted).toBe(false);
-      await last.stop();
-      expect(signal.aborted).toBe(true);
-    }),
+  it.each([2, 3_000])(
+    'aborts the first signal only when the server stops, after %i failures',
+    { tags: 'long' },
+    (busyPorts) =>
+      play(async (registry) => {
+        const { server, first, last } = await search(registry, busyPorts);
+        await first.registered;
+        expect(first.signal.aborted).toBe(false);
+        await last.stop();
+        expect([server.listening, first.signal.aborted]).toEqual([false, true]);
+      }),
   );
+
+  it('keeps the live service as it is, whatever the program does with a failed attempt', () =>
+    play(async (registry) => {
+      const { server, first } = await search(registry, 2);
+      const registration = await first.registered;
+      expect([registration.id, first.registration]).toEqual(['web-1000', registration]);
+      await registration.update({ tags: ['failed'] });
+      await registration.report('ttl', 'critical');
+      await registration.deregister();
+      await first.stop();
+      await sleep(1_000);
+      expect(registry.resolve('web')).toMatchObject([{ id: 'web-1002', tags: [] }]);
+      expect(server.listening).toBe(true);
+    }));
+
+  it('rejects the promise of a failed attempt if the program gives up', () =>
+    play(async (registry) => {
+      for (const port of [80, 81]) createServer().listen(port);
+      const server = createServer();
+      const first = await registry.serve('web', server, { id: 'web-80' });
+      await once(server.listen(80), 'error');
+      await registry.serve('web', server, { id: 'web-81' });
+      await once(server.listen(81), 'error');
+      server.close();
+      await expect(first.registered).rejects.toMatchObject({ code: 'ERR_STATE' });
+    }));
+
+  it('registers only the first of several attempts with one id and no close', () =>
+    play(async (registry) => {
+      const { attempts } = await search(registry, 2, () => 'web');
+      const results = await Promise.allSettled(attempts.map(({ registered }) => registered));
+      expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected']);
+      expect(idsIn(registry)).toEqual(['web']);
+    }));
 
   it('ends a failed attempt with the same id if the program has closed the server', () =>
     play(async (registry) => {
@@ -131,68 +155,6 @@ describe('a search for a free port', () => {
       await registry.serve('web', server.close().listen(81));
       expect([failed.signal.aborted, idsIn(registry)]).toEqual([true, ['web']]);
       await expect(failed.registered).rejects.toMatchObject({ code: 'ERR_STATE' });
-    }));
-
-  it('stops the server through a failed attempt with the same id', () =>
-    play(async (registry) => {
-      const { server, first } = await search(registry, () => 'web');
-      await first.stop();
-      expect([server.listening, idsIn(registry)]).toEqual([false, []]);
-    }));
-
-  it('keeps the server if the program stops a failed attempt with another id', () =>
-    play(async (registry) => {
-      const { server, first, signal } = await search(registry, (port) => `web-${port}`);
-      await first.stop();
-      expect([server.listening, idsIn(registry), signal.aborted]).toEqual([
-        true,
-        ['web-82'],
-        false,
-      ]);
-    }));
-
-  it('goes on if the program stops a failed attempt just after the next serve', () =>
-    play(async (registry) => {
-      createServer().listen(80);
-      const server = createServer();
-      const failed = await registry.serve('web', server);
-      await once(server.listen(80), 'error');
-      await registry.serve('web', server);
-      await failed.stop();
-      await once(server.listen(81), 'listening');
-      await sleep(1_000);
-      expect(idsIn(registry)).toEqual(['web']);
-    }));
-
-  it('aborts the first signal at a stop after 5,000 attempts', { tags: 'long' }, () =>
-    play(async (registry) => {
-      createServer().listen(80);
-      const server = createServer();
-      const first = await registry.serve('web', server);
-      const aborted = once(first.signal, 'abort');
-      for (let count = 0; count < 5_000; count += 1) {
-        await once(server.listen(80), 'error');
-        await registry.serve('web', server);
-      }
-      await once(server.listen(81), 'listening');
-      await Promise.all([first.stop(), aborted]);
-      expect([server.listening, idsIn(registry)]).toEqual([false, []]);
-    }),
-  );
-
-  it('renews the promise and the signal of a failed attempt after a pause between close and listen', () =>
-    play(async (registry) => {
-      for (const port of [80, 81]) createServer().listen(port);
-      const server = createServer();
-      const first = await registry.serve('web', server, { id: 'web-80' });
-      await once(server.listen(80), 'error');
-      const second = await registry.serve('web', server, { id: 'web-81' });
-      await once(server.listen(81), 'error');
-      await once(server.close(), 'close');
-      await expect(first.registered).rejects.toMatchObject({ code: 'ERR_STATE' });
-      await once(server.listen(82), 'listening');
-      expect(await first.registered).toBe(await second.registered);
-      expect(first.signal.aborted).toBe(false);
     }));
 
   it('keeps a service that has moved to another port beside a later one with a mapped port', () =>

@@ -24,10 +24,6 @@ export class PortSearch {
 
   /** Called when the server has got a new service. */
   added(service: Service): void {
-    for (const other of this.#services) {
-      if (other.id === service.id && this.#failedPorts.get(other) !== undefined)
-        other.replaceWith(service);
-    }
     // The attempt may have failed while the program awaited the `serve` of another service.
     const port = this.#lastFailedPort;
     if (service.id.split(/\D+/).includes(`${port}`)) this.#failedPorts.set(service, port);
@@ -64,6 +60,7 @@ export class PortSearch {
       part === `${this.#lastPort}` || part === '0';
     const [before, now] = [failedId.split(/(\d+)/), laterId.split(/(\d+)/)];
     return (
+      failedId !== laterId &&
       before.length === now.length &&
       before.every(
         (part, index) => part === now[index] || (part === `${failedPort}` && isTried(now[index])),

@@ -1,6 +1,5 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
-import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -25,6 +24,7 @@ import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
 import type { PortSearch } from './port-search.ts';
 import type { ServeOptions } from './serve-options.ts';
+import { unlistedRegistration } from './unlisted-registration.ts';
 
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
@@ -88,8 +88,6 @@ export class ServedService implements Served, RunningServer {
   #closingFramework: Promise<void> | undefined;
   #deregistering: Promise<void> | undefined;
   #isDraining = false;
-  /** The service of a later attempt to listen, which has replaced this one. */
-  #successor: ServedService | undefined;
 
   constructor(parts: ServedParts) {
     this.#parts = parts;
@@ -106,7 +104,7 @@ export class ServedService implements Served, RunningServer {
   }
 
   get registered(): Promise<Registration> {
-    return this.#latest.#registered.promise;
+    return this.#registered.promise;
   }
 
   get awaitsListen(): boolean {
@@ -122,11 +120,11 @@ export class ServedService implements Served, RunningServer {
   }
 
   get registration(): Registration | undefined {
-    return this.#latest.#registration;
+    return this.#registration;
   }
 
   get signal(): AbortSignal {
-    return this.#latest.#closing.signal;
+    return this.#closing.signal;
   }
 
   get isDraining(): boolean {
@@ -211,10 +209,7 @@ export class ServedService implements Served, RunningServer {
   /** The server goes on, so the promise and the signal that the program already holds follow the successor. */
   replaceWith(successor: ServedService): void {
     this.#retire();
-    this.#successor = successor;
-    successor.registered.then(this.#registered.resolve, this.#registered.reject);
-    // Listeners that abort each other directly would overflow the stack after thousands of attempts.
-    void once(successor.signal, 'abort').then(() => this.#closing.abort());
+    void this.#follow(successor);
   }
 
   /** Detaches the service from its registry and its server. */
@@ -225,10 +220,6 @@ export class ServedService implements Served, RunningServer {
   }
 
   async stop(options: StopOptions = {}): Promise<void> {
-    const latest = this.#latest;
-    // During the search, or with another id, the program only cleans up after its failed attempt.
-    if (latest !== this && latest.id === this.id && !latest.awaitsListen)
-      return latest.stop(options);
     const timer = setTimeout(() => this.#deadline.abort(), stopTimeoutOf(options));
     await this.stopBy(undefined);
     clearTimeout(timer);
@@ -251,12 +242,6 @@ export class ServedService implements Served, RunningServer {
     return this.stop();
   }
 
-  get #latest(): ServedService {
-    let latest = this.#successor ?? this;
-    while (latest.#successor !== undefined) latest = latest.#successor;
-    return latest;
-  }
-
   /** Whether the service should be registered. */
   get #isWanted(): boolean {
     return !this.#isDraining && this.#parts.server.services.has(this);
@@ -268,6 +253,18 @@ export class ServedService implements Served, RunningServer {
     this.#draining ??= Promise.resolve();
     this.#stopping ??= this.deregister();
     this.forget();
+  }
+
+  async #follow({ registered, signal }: ServedService): Promise<void> {
+    // Listeners that abort each other directly would overflow the stack after thousands of attempts.
+    signal.addEventListener('abort', () => queueMicrotask(() => this.#closing.abort()));
+    try {
+      await Promise.all([registered, this.#stopping]);
+      this.#registration = unlistedRegistration(this.name, this.id);
+      this.#registered.resolve(this.#registration);
+    } catch (error) {
+      this.#registered.reject(error);
+    }
   }
 
   #rejectAsClosed(): void {
