@@ -83,6 +83,20 @@ describe('a search for a free port', () => {
       expect(failed.signal.aborted).toBe(false);
     }));
 
+  it('deregisters a failed attempt whose successor is registered before it gets its port', () =>
+    play(async (registry) => {
+      createServer().listen(80);
+      const server = createServer();
+      const close = server.close.bind(server);
+      await registry.serve('web', server, { id: 'web-80' });
+      await once(server.listen(80), 'error');
+      await once(server.listen(81), 'listening');
+      await registry.serve('web', server, { id: 'web-82', port: 82 });
+      await once(close().listen(82), 'listening');
+      await sleep(1_000);
+      expect(idsIn(registry)).toEqual(['web-82']);
+    }));
+
   /** Calls `serve` for each attempt, from port 1,000 upwards. Returns the results once the server listens. */
   async function search(
     registry: Registry,
