@@ -149,8 +149,9 @@ function faults(results: readonly FalseFailures[]): readonly string[] {
     const said: string[] = [];
     if (folkmoot.healthyByHealthy > 0) said.push('a healthy member failed for healthy ones');
     if (folkmoot.wholeAfterMs === undefined) said.push('not whole again');
-    if (go !== undefined && folkmoot.healthyByStressed > go.healthyByStressed) {
-      said.push("stressed members failed more healthy ones than Go's");
+    const allowed = go?.healthyByStressed ?? 0;
+    if (folkmoot.healthyByStressed > allowed) {
+      said.push(`stressed members reported healthy ones as failed more than ${allowed} times`);
     }
     if (
       go !== undefined &&
