@@ -1,6 +1,6 @@
 /** The process that `folkmoot-host.ts` starts: it runs Folkmoot nodes as an embedding program would, on orders over IPC. */
 
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, existsSync, openSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { writeHeapSnapshot } from 'node:v8';
 import { createNode } from 'folkmoot';
@@ -90,6 +90,9 @@ const orders = {
     return Date.now();
   },
   /** Opens files until there may be no more. */
+  countSockets(_, descriptors) {
+    return [...Array(descriptors).keys()].filter(isSocket).length;
+  },
   takeDescriptors() {
     try {
       for (;;) hoard.push(openSync('/dev/null'));
@@ -106,6 +109,14 @@ const orders = {
 };
 
 takeOrders({ run: (order, name, ...args) => orders[order](nodes.get(name), ...args) });
+
+function isSocket(descriptor) {
+  try {
+    return fstatSync(descriptor).isSocket();
+  } catch {
+    return false;
+  }
+}
 
 function told({ kind, members, at, cause }) {
   return { kind, at, names: members.map(({ name }) => name), cause };

@@ -4,6 +4,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
+import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
@@ -50,19 +51,21 @@ describe('a node whose process may open few files', () => {
 
 async function poorAndRich(crew: Crew): Promise<{ poor: HostedNode; rich: HostedNode }> {
   const limit = ['sh', '-c', `ulimit -n ${descriptors}; exec "$@"`, 'sh'];
-  // Streams that say nothing are kept for so long.
-  const profile = 'lan';
+  // `lan` keeps silent streams for long enough. A push/pull would free a descriptor when it ends.
+  const profile = { ...profiles.lan, pushPullIntervalMs: 0 };
   const poor = crew.add(await startHostedNode({ name: 'poor', profile }, { prefix: limit }));
   const rich = crew.add(await startHostedNode({ name: 'rich', profile }));
+  const sockets = () => poor.host.order('countSockets', '', descriptors);
+  const before = Number(await sockets());
   await rich.join(poor.address);
   await allSee([poor, rich], aliveView([poor, rich]));
-  // The join's connection frees a descriptor when it closes. It has closed once the tether that follows it is open.
+  // The join's connection frees a descriptor when it closes, which can happen after the tether has opened.
   await waitFor(
     async () => {
       const { streamsServed, tethers } = await poor.stats();
-      return streamsServed >= 2 && tethers > 0;
+      return streamsServed >= 2 && tethers > 0 && (await sockets()) === before + tethers;
     },
-    { describe: 'poor holds the tether from rich' },
+    { describe: 'poor holds no connection but the tether from rich' },
   );
   return { poor, rich };
 }
