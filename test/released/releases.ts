@@ -106,9 +106,14 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.9.0',
+    rewritten: {
+      'test/integration/package/machines.test.ts': ['only the jobs of a lost member move'],
+      'test/sim/server-life.test.ts': ['hands over before its callback'],
+    },
     leftOut: {
       // The hash covers a run in which several members are silent, and are found only one at a time.
       assertsWrongResult: ['has the hash that was recorded'],
     },
   },
+  { version: '0.10.0', leftOut: {} },
 ];
