@@ -36,7 +36,7 @@ export const checkDefaults: CheckTiming = Object.freeze({
 /** The defaults of TTL and alias checks. A single report, or a single expired TTL, is enough to change the status. */
 export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
-export const freezeDefaults = { freezeShare: 0.3, freezeWindowMs: 10_000, freezeMsMax: 60_000 };
+export const freezeDefaults = { freezeShare: 0.5, freezeWindowMs: 10_000, freezeMsMax: 60_000 };
 
 /** The default limits and delays for restarting an engine after a crash. */
 export const supervisionDefaults = {

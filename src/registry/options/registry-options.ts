@@ -47,7 +47,7 @@ export interface RegistryOptions {
   readonly minHealthy?: Readonly<Record<string, number>>;
   /**
    * If more than this share of the members fails at once, the registry freezes: it keeps the services of the failed
-   * members. This rule applies only if at least three members fail. A value of 1 turns freezing off. Default 0.3. More:
+   * members. This rule applies only if at least three members fail. A value of 1 turns freezing off. Default 0.5. More:
    * docs/reference/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;

@@ -161,9 +161,11 @@ export class FreezeGuard {
     });
   }
 
-  /** Ends the freeze if enough members have recovered. Returns the members whose services are no longer kept. */
+  /** Ends the freeze if all members have recovered. Returns the members whose services are no longer kept. */
   #fewerFailed(): readonly string[] {
-    this.#send({ type: 'returned', failed: this.#stale.size + this.#options.suspects() });
+    // After a cut, the members return one by one. An earlier end would drop the last ones for a moment.
+    if (this.#stale.size + this.#options.suspects() === 0)
+      this.#send({ type: 'returned', failed: 0 });
     return this.isFrozen ? [] : this.#thaw();
   }
 

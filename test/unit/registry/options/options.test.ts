@@ -244,7 +244,7 @@ describe('the options of the registry', () => {
       },
       narrow: { recordBytesMax: 1_024, servicesPerNodeMax: 64, nodeBytesMax: 65_536 },
       minHealthy: new Map(),
-      freezeShare: 0.3,
+      freezeShare: 0.5,
       freezeWindowMs: 10_000,
       freezeMsMax: 60_000,
     });

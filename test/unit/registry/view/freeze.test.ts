@@ -9,12 +9,12 @@ import { FakeNode } from '../fake-node.ts';
 
 const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
 
-/** Ten members, this node included; nine offer `log`. */
+/** Ten members, this node included; nine offer `log`. Four failures are enough for a freeze. */
 async function ten(
   options?: RegistryOptions,
 ): Promise<{ node: FakeNode; registry: Registry; freezes: Freeze[]; sets: string[] }> {
   const node = new FakeNode();
-  const registry = await node.open(options);
+  const registry = await node.open({ freezeShare: 0.3, ...options });
   for (const name of names) {
     node.setMember(name, 'alive');
     node.offer(name, 'log');
@@ -97,7 +97,8 @@ describe('a mass failure', () => {
     const { node, registry } = await ten();
     for (const name of ['a', 'b', 'c', 'd']) node.setMember(name, 'suspect');
     fail(node, 'a');
-    node.setMember('b', 'alive');
+    for (const name of ['b', 'c', 'd']) node.setMember(name, 'alive');
+    node.clock.pass(10_000);
     expect(registry.freeze.isFrozen).toBe(false);
     expect(registry.resolve('log')).toHaveLength(8);
   });
@@ -113,15 +114,17 @@ describe('a mass failure', () => {
     expect(seen).toEqual(['steady 9', 'frozen 9', 'steady 5']);
   });
 
-  it('ends early when enough of them are back', async () => {
+  it('ends early when all of them are back', async () => {
     const { node, registry } = await ten();
     fail(node, 'a', 'b', 'c', 'd', 'e');
     node.setMember('a', 'alive');
     expect(registry.freeze).toMatchObject({ isFrozen: true, members: ['b', 'c', 'd', 'e'] });
     expect(registry.resolve('log').filter(({ isStale }) => isStale)).toHaveLength(4);
-    node.setMember('b', 'alive');
+    for (const name of ['b', 'c', 'd', 'e']) {
+      node.setMember(name, 'alive');
+      expect(registry.resolve('log')).toHaveLength(9);
+    }
     expect(registry.freeze.isFrozen).toBe(false);
-    expect(registry.resolve('log')).toHaveLength(6);
   });
 
   it('counts only failures within the window, and those that are still failed', async () => {
@@ -143,7 +146,7 @@ describe('a mass failure', () => {
     fail(node, 'a', 'b', 'c', 'd', 'e');
     node.setMember('a', 'left');
     expect(registry.resolve('log')).toHaveLength(8);
-    node.setMember('b', undefined);
+    for (const name of ['b', 'c', 'd', 'e']) node.setMember(name, undefined);
     expect(registry.freeze.isFrozen).toBe(false);
   });
 
@@ -190,7 +193,7 @@ describe('a freeze of hundreds of members', () => {
   /** The last of 451 failures among 1,500 members begins the freeze. */
   async function frozen() {
     const node = new FakeNode();
-    const registry = await node.open();
+    const registry = await node.open({ freezeShare: 0.3 });
     for (const name of crowd) {
       node.setMember(name, 'alive');
       node.offer(name, 'log');
@@ -214,11 +217,11 @@ describe('a freeze of hundreds of members', () => {
     expect(seen).toEqual(['251', '51', 'frozen: false, 0', '0']);
   });
 
-  it('that ends between two slices leaves nothing stale', async () => {
+  it('leaves nothing stale if a member returns between two slices', async () => {
     const { node, registry } = await frozen();
     node.setMember('m449', 'alive');
     expect(registry.resolve('log').find((one) => one.node === 'm449')?.isStale).toBe(false);
-    node.clock.pass(0);
+    node.clock.pass(10_000);
     expect(registry.freeze.isFrozen).toBe(false);
     expect(registry.resolve('log')).toHaveLength(crowd.length - 450);
   });
