@@ -267,7 +267,8 @@ export interface Reachability {
   /**
    * Pings a member, directly and through other members. Resolves to `true` if no ack arrives in time (350 ms with the
    * profile `lan`, and at least three round trips). Resolves to `false` as soon as an ack arrives, or if the member
-   * cannot be probed, for example after it has left or failed. Never rejects. Concurrent calls share their pings.
+   * cannot be probed, for example after it has left, or has failed outside a freeze. Never rejects. Concurrent calls
+   * share their pings.
    *
    * `true` does not prove that the member is dead, because its process might just be paused.
    */

@@ -159,7 +159,10 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     view,
     source: memberSource({ node, internals, ask, store }),
     readiness,
-    reachability: reachabilityOf(internals),
+    reachability: reachabilityOf(
+      internals,
+      (name) => node.members.get(name)?.status === 'failed' && !view.guard.isStale(name),
+    ),
     gossipAddressOf: gossipAddressIn(node.members),
     // The cast is safe: `internalsOf(node)` has succeeded, so the node comes from `createNode`.
     host: { log, node: node as FolkmootNode },

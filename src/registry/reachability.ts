@@ -6,10 +6,15 @@ import type { Reachability } from './api.ts';
 /** How long a client waits for a response before calling `isSilent`, as a fraction of the probe timeout. */
 const quietShare = 0.3;
 
-export function reachabilityOf({ commands, timing }: NodeInternals): Reachability {
+/** A client repeats a probe for as long as the member is silent. So a dropped member is not probed. */
+export function reachabilityOf(
+  { commands, timing }: NodeInternals,
+  isDropped: (name: string) => boolean,
+): Reachability {
   return {
     quietMs: Math.ceil(quietShare * timing.probeTimeoutMs),
     isSilent: async (name) => {
+      if (isDropped(name)) return false;
       try {
         await commands.admit('probe', undefined);
         return (await commands.run({ kind: 'probe', name })).isSilent;

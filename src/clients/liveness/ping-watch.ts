@@ -105,7 +105,7 @@ export class PingWatch {
     if (peer.pingedAt === undefined) void this.#ping(node, peer);
   }
 
-  /** Pings a node repeatedly. Stops when a ping is answered, response data arrives, or the node is declared failed. */
+  /** Pings a node repeatedly. Stops when a ping is answered, response data arrives, or the registry drops the node. */
   async #ping(node: string, peer: Peer): Promise<void> {
     const pingedAt = this.#tick;
     peer.pingedAt = pingedAt;

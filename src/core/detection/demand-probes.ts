@@ -63,7 +63,7 @@ export class DemandProbes {
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
     // Do not report a member that has left as silent. Such a member ignores pings, but might still serve requests.
-    answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
+    answer(ctx, probe.commands.splice(0), mayAnswer(ctx.members.get(probe.target.name)));
     const { deadlineAt, sequence } = probe;
     if (ctx.now < deadlineAt) return ctx.deadlines.arm(deadlineAt, { kind: 'ping', sequence });
     this.#end(ctx, probe);
@@ -80,7 +80,7 @@ export class DemandProbes {
 
   #start(ctx: DetectionScope, name: string): DemandProbe | undefined {
     const target = ctx.members.get(name);
-    if (target === undefined || !isLive(target) || ctx.isSelf(name)) return undefined;
+    if (target === undefined || !mayAnswer(target) || ctx.isSelf(name)) return undefined;
     this.#budget ??= new TokenBucket(demandProbes, ctx.now);
     if (this.#budget.available(ctx.now) < 1) return undefined;
     this.#budget.spend(1, ctx.now);
@@ -105,6 +105,11 @@ export class DemandProbes {
     closeProbe(ctx, probe);
     this.#byName.delete(probe.target.name);
   }
+}
+
+/** A failed member counts, because a frozen registry still offers its instances. */
+function mayAnswer(member: Member | undefined): boolean {
+  return isLive(member) || member?.status === 'failed';
 }
 
 function newDemandProbe(ctx: DetectionScope, target: Member, sequence: number): DemandProbe {
