@@ -332,10 +332,10 @@ export class Engine {
 
   #fireProbe(timer: Extract<Timer, { kind: `probe${string}` }>): void {
     const ctx = this.#ctx;
+    if (timer.kind === 'probe') return this.#prober.tick(ctx);
     if (timer.kind === 'probe-timeout') return this.#prober.directTimeout(ctx, timer.sequence);
-    if (timer.kind === 'probe-deadline') return this.#prober.deadline(ctx, timer.sequence);
-    this.#rollCall.consider(ctx);
-    this.#prober.tick(ctx);
+    // Rumours alone start no roll call, or every node would ping a slow member at once.
+    if (this.#prober.deadline(ctx, timer.sequence)) this.#rollCall.consider(ctx);
   }
 
   #streamRequest(request: Extract<Input, { kind: 'stream-request' }>): void {

@@ -115,5 +115,15 @@ export const releases: readonly TestedRelease[] = [
       assertsWrongResult: ['has the hash that was recorded'],
     },
   },
-  { version: '0.10.0', leftOut: {} },
+  {
+    version: '0.10.0',
+    leftOut: {
+      // The hash covers a run in which rumours start a roll call.
+      assertsWrongResult: ['has the hash that was recorded'],
+      // It counts the connections that a list of slow members saved. Starved members fail less often without that list.
+      conflictsWithRelease: [
+        'members that keep pausing are not probed by every node again and again',
+      ],
+    },
+  },
 ];

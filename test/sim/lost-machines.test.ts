@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 
+import { Engine } from '../../src/core/engine.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../src/testing/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
@@ -70,6 +71,44 @@ it.each([1, 4, 20])(
   },
 );
 
+/** The packets that each of 100 members sends in the 10 s from the start of a cut of 3 s. */
+function packetsInCut(size: number, actsAtOnce: boolean) {
+  const sent = new Map<Engine, number>();
+  class CountingEngine extends Engine {
+    override step(...args: Parameters<Engine['step']>) {
+      const outputs = super.step(...args);
+      sent.set(this, (sent.get(this) ?? 0) + outputs.filter(({ kind }) => kind === 'send').length);
+      return outputs;
+    }
+  }
+  const sim = createSimulation({
+    seed: 2,
+    checks: 'none',
+    trace: 'off',
+    bytes: false,
+    createEngine: (options, ...rest) => new CountingEngine({ ...options, actsAtOnce }, ...rest),
+  });
+  sim.startSettled(100);
+  sim.run(3_000);
+  sent.clear();
+  sim.faults.isolate([...sim.nodes.keys()].slice(0, size));
+  sim.run(3_000);
+  sim.faults.heal();
+  sim.run(7_000);
+  const counts = [...sent.values()];
+  return { all: counts.reduce((a, b) => a + b), most: Math.max(...counts) };
+}
+
+it.each([3, 50])(
+  'a short cut around %i of 100 members costs about twice SWIM’s packets, and one member up to seven times',
+  { tags: 'long' },
+  (size) => {
+    const [own, swim] = [packetsInCut(size, false), packetsInCut(size, true)];
+    expect(own.all / swim.all).toBeLessThan(2.5);
+    expect(own.most / swim.most).toBeLessThan(7);
+  },
+);
+
 it('two halves that have failed each other meet again within a second of the cut', () => {
   const sim = settled(12, 1);
   sim.faults.isolate([...sim.nodes.keys()].slice(6));
@@ -108,15 +147,15 @@ function starve(sim: Simulation, pauses: number): void {
 }
 
 it(
-  'members that keep pausing are not probed by every node again and again',
+  'members that keep pausing do not fail, and are not probed by every node in each pause',
   { tags: 'long' },
   () => {
     const sim = settled(20, 1);
     starve(sim, 5);
     const before = sim.traffic.streams;
     starve(sim, 20);
-    // SWIM alone opens about three connections to a member in each pause. The roll calls would add up to fifteen.
-    expect((sim.traffic.streams - before) / 5 / 20).toBeLessThan(4);
+    // SWIM alone opens about three connections to a member in each pause. A roll call of every node would add fifteen.
+    expect((sim.traffic.streams - before) / 5 / 20).toBeLessThan(10);
     expect(failuresIn(sim)).toBe(0);
   },
 );
@@ -133,14 +172,3 @@ it(
     expect(failuresIn(sim)).toBe(2 * 18);
   },
 );
-
-it('every node probes a member again that has not been slow for 30 s', { tags: 'long' }, () => {
-  const sim = settled(20, 1);
-  starve(sim, 5);
-  sim.run(36_000);
-  const before = sim.traffic.streams;
-  for (const { id } of sim.liveNodes.slice(-5)) sim.crash(id, { host: true });
-  sim.run(9_000);
-  expect(sim.traffic.streams - before).toBeGreaterThanOrEqual(15 * 5);
-  expect(failuresIn(sim)).toBe(15 * 5);
-});

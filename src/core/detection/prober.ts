@@ -90,10 +90,10 @@ export class Prober {
     this.#finish(ctx);
   }
 
-  /** Marks the target of the probe as suspect, because no ack came in time. */
-  deadline(ctx: DetectionScope, sequence: number): void {
+  /** Marks the target of the probe as suspect, because no ack came in time. Returns false if the probe had ended. */
+  deadline(ctx: DetectionScope, sequence: number): boolean {
     const probe = this.#probe;
-    if (probe?.sequence !== sequence) return;
+    if (probe?.sequence !== sequence) return false;
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
@@ -107,11 +107,9 @@ export class Prober {
     const from = ctx.options.name;
     this.#finish(ctx);
     if (missesManyNacks(probe)) this.#onSilence(ctx);
-    applySuspect(
-      ctx,
-      { kind: 'suspect', incarnation, node: name, from },
-      { kind: 'probe', report },
-    );
+    const suspect = { kind: 'suspect', incarnation, node: name, from } as const;
+    applySuspect(ctx, suspect, { kind: 'probe', report });
+    return true;
   }
 
   /** Cancels the running probe, because this process was suspended and might have missed the ack. */

@@ -18,7 +18,6 @@ import type { GroupReconnects } from './group-reconnects.ts';
 import { accusationOf, accuse, pingFor } from './prober.ts';
 import { repeatAccusation } from './repeated-accusations.ts';
 import { SelfCheck } from './self-check.ts';
-import { SlowMembers } from './slow-members.ts';
 
 /** Number of members in the sample of a roll call. */
 const sampleMembers = 12;
@@ -47,7 +46,6 @@ interface Round {
 export class RollCall {
   readonly #selfCheck = new SelfCheck();
   readonly #absenceProbes = new AbsenceProbes((ctx) => this.consider(ctx));
-  readonly #slowMembers = new SlowMembers();
   readonly #reconnects: GroupReconnects;
   #round: Round | undefined;
   /** While all members are being asked: those that wait for a later round. */
@@ -69,7 +67,7 @@ export class RollCall {
     this.#startRound(ctx);
   }
 
-  /** Starts a roll call if many members are suspected. */
+  /** Called after a probe of this node has failed. Starts a roll call if many members are suspected. */
   consider(ctx: DetectionScope): void {
     if (this.#wantsAll(ctx)) this.start(ctx);
   }
@@ -81,11 +79,8 @@ export class RollCall {
 
   fire(ctx: DetectionScope, timer: Extract<Timer, { kind: 'roll-call' | 'absence' }>): void {
     if (timer.kind === 'roll-call') return this.#due(ctx);
-    if (repeatAccusation(ctx, timer)) return;
-    const member = ctx.members.get(timer.name);
-    if (member?.nodeState === 'alive') this.#slowMembers.add(ctx, member);
     // The reconnects skip a member whose absence has ended without a failure.
-    this.#reconnects.add(ctx, timer.name);
+    if (!repeatAccusation(ctx, timer)) this.#reconnects.add(ctx, timer.name);
   }
 
   /** Called in the middle and at the end of each round. */
@@ -97,10 +92,7 @@ export class RollCall {
       round.isSecondHalf = true;
       pingSilent(ctx, round);
       if (isSample || silent.size < silentMin) return;
-      const all = [...silent.values()];
-      const others = this.#slowMembers.except(ctx, all);
-      // SWIM finds a lost minority soon enough, but would need minutes for a majority.
-      return this.#absenceProbes.start(ctx, silent.size < asked / 2 ? others : all, this.#relays);
+      return this.#absenceProbes.start(ctx, silent.values(), this.#relays);
     }
     this.#round = undefined;
     for (const sequence of silent.keys()) ctx.pings.close(sequence);

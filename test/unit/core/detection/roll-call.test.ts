@@ -52,6 +52,23 @@ class Scene {
     }
   }
 
+  /** The node hears `rumours` just before its own probe of one more member fails. That member then leaves. */
+  failProbe(...rumours: readonly ReturnType<typeof suspect>[]): void {
+    const { node, present, nacking, nackMs } = this;
+    const all = [...node.engine.members.keys()];
+    Object.assign(this, { present: all, nacking: all, nackMs: 400 });
+    node.hear('b', alive('v'));
+    this.run(500_000, () => this.count('indirect-ping', 'v') > 0);
+    this.run(450);
+    Object.assign(this, { present, nacking, nackMs });
+    this.sent.length = 0;
+    if (rumours.length > 0) node.hear('b', ...rumours);
+    this.run(100, () => node.member('v')?.status === 'suspect');
+    node.hear('v', { kind: 'dead', node: 'v', from: 'v', incarnation: 1 });
+    const others = this.sent.filter(({ message }) => Reflect.get(message, 'node') !== 'v');
+    this.sent.splice(0, Infinity, ...others);
+  }
+
   /** The number of members in each burst of pings that is larger than a regular probe and two verifications. */
   get bursts(): number[] {
     const times = this.sent.filter(({ message }) => message.kind === 'ping').map(({ at }) => at);
@@ -76,8 +93,7 @@ class Scene {
 /** Four members are silent, two of them are suspected, and the roll call has just begun. */
 function called(changes: Partial<Scene> = {}): Scene {
   const scene = Object.assign(new Scene(['w', 'x', 'y', 'z']), changes);
-  scene.node.hear('b', suspect('w'), suspect('x'));
-  scene.run(1_100, () => scene.bursts.length > 0);
+  scene.failProbe(suspect('w'), suspect('x'));
   return scene;
 }
 
@@ -145,7 +161,8 @@ describe('the members that miss a roll call', () => {
     scene.present = [...relays, 'z'];
     scene.sent.length = 0;
     scene.run(shortestMs);
-    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(9);
+    // Six repeats and two verifications. Gossip and regular probes can add some.
+    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(8);
     expect(scene.count('suspect', 'z', 'z')).toBe(0);
   });
 
@@ -162,16 +179,16 @@ describe('the members that miss a roll call', () => {
     'are accused at the relays that reach them, unless the suspicion is provisional (%s)',
     (isProvisional) => {
       const scene = Object.assign(new Scene(['w', 'x']), { hidden: ['w', 'x'] });
-      scene.node.hear(
-        'b',
+      scene.failProbe(
         ...scene.hidden.map((name) => ({
           ...suspect(name),
           ...(isProvisional && { isProvisional }),
         })),
       );
-      scene.run(4_500);
+      // By then, the gossip about them has ended.
+      scene.run(400);
       scene.sent.length = 0;
-      scene.run(3_000);
+      scene.run(600);
       for (const relay of relays)
         expect(scene.count('suspect', 'w', relay)).toBe(isProvisional ? 0 : 1);
     },
@@ -210,15 +227,25 @@ describe('a node', () => {
     { members: 199, suspects: 9, isCalled: false },
     { members: 199, suspects: 10, isCalled: true },
   ])('with $suspects suspects among $members peers calls the roll: $isCalled', (row) => {
-    const scene = new Scene([], many(row.members));
-    scene.node.hear('b', ...many(row.suspects).map(suspect));
+    const scene = new Scene([], many(row.members - 1));
+    scene.failProbe(...many(row.suspects - 1).map(suspect));
     scene.run(1_500);
     expect(scene.bursts.length > 0).toBe(row.isCalled);
   });
 
+  it.each([
+    ['directly', () => new Scene([], many(20))],
+    ['through relays', () => Object.assign(new Scene(many(20), []), { hidden: many(20) })],
+  ])('calls no roll for rumours, while its own probes succeed %s', (_, create) => {
+    const scene = create();
+    scene.node.hear('b', ...many(2).map(suspect));
+    scene.run(8_000);
+    expect(scene.bursts).toEqual([]);
+  });
+
   it('asks a large cluster in rounds of equal size, and then pauses', () => {
     const scene = new Scene([], many(210));
-    scene.node.hear('b', ...many(11).map(suspect));
+    scene.failProbe(...many(11).map(suspect));
     scene.run(7_000);
     const rounds = scene.bursts.filter((count) => count > 20);
     expect(rounds).toHaveLength(3);
@@ -228,7 +255,7 @@ describe('a node', () => {
 
   it('that reaches only one member probes the others through it only when it asks all', () => {
     const scene = Object.assign(new Scene(many(30), ['b']), { hidden: many(30) });
-    scene.node.hear('b', ...many(2).map(suspect));
+    scene.failProbe(...many(2).map(suspect));
     scene.run(5_000);
     const requests = scene.sent.filter(({ message }) => message.kind === 'indirect-ping');
     expect(requests.filter(({ to }) => to.ip === addressOf('b').ip).length).toBeLessThan(40);
