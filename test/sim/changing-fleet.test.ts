@@ -169,6 +169,31 @@ it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms 
   expect(events.filter(({ kind }) => kind === 'member-failed')).toEqual([]);
 });
 
+it.each([45, 76, 92, 320, 433])(
+  'no member fails if a firewall hides all that get its accuser’s gossip first (seed %i)',
+  (seed) => {
+    const sim = createSimulation({ seed, checks: 'none', trace: 'off' });
+    const group = (name: string) => [1, 2, 3].map((place) => `${name}-${place}`);
+    const [left, right] = [group('g1'), group('g2')];
+    for (const ids of [group('g3'), left, right]) {
+      for (const id of ids) sim.start({ id });
+      if (ids === right) {
+        sim.faults.link(left, right, { isBlocked: true, isRejected: true });
+        sim.faults.link(right, left, { isBlocked: true, isRejected: true });
+      }
+      // The moments of the joins vary with the seed.
+      for (const [place, id] of ids.entries()) {
+        if (id !== 'g3-1') sim.join(id, ['g3-1']);
+        sim.run((37 * seed + 11 * place + 59) % 60);
+      }
+      sim.run(900 + (seed % 200));
+    }
+    sim.run(60_000);
+    expect(sim.liveNodes.map(({ members }) => members.size)).toEqual(Array(9).fill(9));
+    expect(sim.liveNodes.filter((node) => node.eventCount('member-failed') > 0)).toEqual([]);
+  },
+);
+
 it(
   '99 of 100 changes reach 100 members within 250 ms, at 100 changes a second',
   { tags: 'long' },

@@ -15,7 +15,7 @@ import { nodeNameLengthMax } from '../bounds.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
-import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
+import { applyDead, expireSuspicion } from '../membership/nodes.ts';
 import { pingFor, pingOverTcp } from './prober.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import type { Suspicion } from './suspicions.ts';
@@ -76,14 +76,15 @@ export class Verifications {
     this.#startWaiting(ctx);
   }
 
-  /** Called halfway through the shortest timeout of a suspicion. */
+  /** Verifies a suspect. Called halfway through the shortest timeout, and again at the end of a long one. */
   suspected(ctx: DetectionScope, name: string, incarnation: number): void {
     const suspicion = ctx.suspicions.get(name);
     if (suspicion?.incarnation !== incarnation) return;
     // An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer.
-    const from = ctx.options.name;
-    if (suspicion.accusers.includes(from))
-      broadcastMessage(ctx, { kind: 'suspect', incarnation, node: name, from });
+    // The repeat goes to random members, because a firewall may hide all the fixed receivers of a first round.
+    const repeat = { kind: 'suspect', incarnation, node: name, from: ctx.options.name } as const;
+    if (suspicion.accusers.includes(repeat.from))
+      ctx.broadcasts.nodes.putBack(ctx.codec.encode(repeat), 1, name);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation);
     this.#startWaiting(ctx);
   }
@@ -96,7 +97,7 @@ export class Verifications {
     if (isVerified(ctx, suspicion) || ctx.options.actsAtOnce === true)
       return expireSuspicion(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
-    this.#startWaiting(ctx);
+    this.suspected(ctx, name, incarnation);
   }
 
   /** Sends the next ping, or ends the verification. */

@@ -97,9 +97,9 @@ export class BroadcastQueue {
     this.#add(this.#wrap?.(added) ?? added, { onSent });
   }
 
-  /** Queues a message of {@link addForOneRound} again, for its remaining transmissions. */
-  putBack(message: Uint8Array, transmits: number): void {
-    this.#add(message, { transmits });
+  /** Queues a message that has had its first round again, for its remaining transmissions. */
+  putBack(message: Uint8Array, transmits: number, key?: string): void {
+    this.#add(message, { transmits, key });
   }
 
   #add(message: Uint8Array, { key, onFinished, onSent, transmits = 0 }: Partial<Broadcast>): void {
