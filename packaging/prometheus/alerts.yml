@@ -143,9 +143,20 @@ groups:
         annotations:
           summary: 'Members have failed and are not replaced, or fail again and again: folkmoot members -status=failed, folkmoot why NAME.'
 
+      # The scraped nodes that have run for 3 minutes. Several processes can share a node, so each name counts once.
+      - record: cluster:folkmoot_nodes:scraped
+        expr: >
+          count by (cluster, namespace, job) (
+            max by (cluster, namespace, job, node) (
+              folkmoot_node_info offset 3m
+              and on (cluster, namespace, job, instance) min_over_time(folkmoot_members{status="alive"}[3m]) > 0
+            )
+          )
+
       # Nodes are scraped at different moments, so their counts differ during a deploy. The first part therefore asks
       # for a gap that has lasted, among nodes that are not new. The second part finds short, frequent partitions:
       # the count of failed members rises and falls. That count itself differs between old and young nodes.
+      # The third part finds a cut into equal halves: more nodes run than any of them sees.
       - alert: FolkmootNodesDisagree
         expr: >
           max by (cluster, namespace, job) (
@@ -164,11 +175,14 @@ groups:
                 >= resets(folkmoot_members{status="failed"}[15m])
               and ignoring (status) resets(folkmoot_members{status="failed"}[15m]) >= 2
           ) > 0.25
+          or
+          cluster:folkmoot_nodes:scraped
+          > max by (cluster, namespace, job) (max_over_time(folkmoot_members{status="alive"}[3m]))
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: Some nodes see fewer live members than others. Is the network partitioned?
+          summary: Some running nodes do not see each other. Is the network partitioned?
 
       - alert: FolkmootProbesFail
         expr: >

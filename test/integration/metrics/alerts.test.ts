@@ -24,6 +24,7 @@ interface Scene {
   readonly mayFire?: readonly string[];
   /** The alerts that still fire at the end, because their cause has not ended. */
   readonly stays?: readonly string[];
+  readonly nodes?: number;
   play(this: void, recorder: Recorder): Promise<void>;
 }
 
@@ -64,6 +65,10 @@ const deadThread: Trouble = { begin: ({ cluster }) => cluster.crash('n3', { thre
 const partition: Trouble = {
   begin: ({ cluster }) => cluster.faults.isolate(['n5']),
   end: ({ cluster }) => cluster.faults.heal(),
+};
+const evenCut: Trouble = {
+  ...partition,
+  begin: ({ cluster }) => cluster.faults.isolate(['n3', 'n4']),
 };
 const stalls: Trouble = {
   begin: () => undefined,
@@ -144,13 +149,19 @@ const scenes: Readonly<Record<string, Scene>> = {
     play: spells([crash, 1, 3]),
   },
   'a long partition': { ...split, play: spells([partition, 17, 18]) },
+  'a cut into equal halves': {
+    fires: ['NodesDisagree', 'MembersFailed', 'ServiceInstanceCritical'],
+    mayFire: ['NodeUnhealthy', 'ProbesFail'],
+    nodes: 4,
+    play: spells([evenCut, 17, 18]),
+  },
   'frequent partitions': { ...split, play: spells([partition, 1.5, 3]) },
   'a member stalls for long': { ...stalled, play: spells([stalls, 17, 18]) },
   'a member stalls often': { ...stalled, play: spells([stalls, 1.5, 2]) },
 };
 
-async function record(play: Scene['play']): Promise<Recording> {
-  const recorder = await startRecorder(5);
+async function record(play: Scene['play'], nodes = 5): Promise<Recording> {
+  const recorder = await startRecorder(nodes);
   await recorder.pass(1);
   await play(recorder);
   await recorder.pass(2);
@@ -177,7 +188,7 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
   it.each(Object.entries(scenes))(
     'fire during the fault, and end with it: %s',
     async (_, scene) => {
-      const recording = await record(scene.play);
+      const recording = await record(scene.play, scene.nodes);
       const series = [
         ...seriesOf(recording, { job: 'plain' }, asked),
         ...seriesOf(recording, operator, asked),
@@ -215,6 +226,26 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     expect(
       judge(series, 60, { 'group by (alertname) (ALERTS{alertstate="firing"})': firing }),
     ).toBe('');
+  });
+
+  it('see no cut where processes share a node, or report a node that has ended', () => {
+    const series = [
+      ['one', 'n1', 2],
+      ['two', 'n1', 2],
+      ['three', 'n2', 2],
+      ['ended', 'n3', 0],
+    ].flatMap(([instance, node, alive]) => [
+      { series: `folkmoot_node_info{instance="${instance}",node="${node}"}`, values: '1+0x39' },
+      ...(alive === 0
+        ? []
+        : [
+            {
+              series: `folkmoot_members{instance="${instance}",status="alive"}`,
+              values: `${alive}+0x39`,
+            },
+          ]),
+    ]);
+    expect(judge(series, 15, { 'group by (alertname) (ALERTS)': [] })).toBe('');
   });
 
   it('end after deploys and replaced machines, also in the cluster next door', async () => {
