@@ -27,6 +27,7 @@ import { scale } from './scenarios/scale.ts';
 import { simulator } from './scenarios/simulator.ts';
 import { start } from './scenarios/start.ts';
 import { vanish } from './scenarios/vanish.ts';
+import { lostZone } from './scenarios/zone.ts';
 
 export const scenarios: readonly Scenario[] = [
   start,
@@ -37,6 +38,7 @@ export const scenarios: readonly Scenario[] = [
   detection,
   lostMachines,
   lostSimulated,
+  lostZone,
   events,
   eventLoad,
   eventRate,
