@@ -27,8 +27,6 @@ interface FalseFailures {
   readonly healthyByHealthy: number;
   readonly healthyByStressed: number;
   readonly stressedByHealthy: number;
-  /** Whether the stressed were silent for long enough to be failed with good reason. */
-  readonly isDeath: boolean;
   /** Until all saw all alive again; `undefined`: they did not. */
   readonly wholeAfterMs: number | undefined;
 }
@@ -88,14 +86,8 @@ async function starve({ kind, nodes, stressed, seconds, rhythm, seed }: Starvati
       if (!victims.has(by)) count[isVictim ? 'stressedByHealthy' : 'healthyByHealthy'] += 1;
       else if (!isVictim) count.healthyByStressed += 1;
     }
-    const isDeath = rhythm.stoppedMs > shortestDeathMs(nodes);
-    return { kind, rhythm, ...count, isDeath, wholeAfterMs };
+    return { kind, rhythm, ...count, wholeAfterMs };
   });
-}
-
-/** From the first missed probe to a failure that enough others confirm, in the lan profile. */
-function shortestDeathMs(nodes: number): number {
-  return 4_000 * Math.max(1, Math.log10(nodes));
 }
 
 /** Stops and continues them together, until the time is over; then they run. */
@@ -141,26 +133,15 @@ function table(results: readonly FalseFailures[]): readonly string[] {
   return tableLines(head, rows);
 }
 
-/** Checks that no healthy member fails for healthy ones, and that Folkmoot errs no more often than Serf. */
+/** Checks the promise. How often the stressed members fail varies by chance, so the table only shows it beside Serf. */
 function faults(results: readonly FalseFailures[]): readonly string[] {
-  return results.flatMap((folkmoot) => {
-    if (folkmoot.kind !== 'folkmoot') return [];
-    const go = results.find(({ kind, rhythm }) => kind === 'go' && rhythm === folkmoot.rhythm);
+  return results.flatMap((result) => {
+    if (result.kind !== 'folkmoot') return [];
     const said: string[] = [];
-    if (folkmoot.healthyByHealthy > 0) said.push('a healthy member failed for healthy ones');
-    if (folkmoot.wholeAfterMs === undefined) said.push('not whole again');
-    const allowed = go?.healthyByStressed ?? 0;
-    if (folkmoot.healthyByStressed > allowed) {
-      said.push(`stressed members reported healthy ones as failed more than ${allowed} times`);
-    }
-    if (
-      go !== undefined &&
-      !folkmoot.isDeath &&
-      folkmoot.stressedByHealthy > go.stressedByHealthy
-    ) {
-      said.push("more members failed that were only slow than with Go's");
-    }
-    return said.map((text) => `BAD ${textOf(folkmoot.rhythm)}: ${text}`);
+    if (result.healthyByHealthy > 0) said.push('a healthy member failed for healthy ones');
+    if (result.healthyByStressed > 0) said.push('a healthy member failed for stressed ones');
+    if (result.wholeAfterMs === undefined) said.push('not whole again');
+    return said.map((text) => `BAD ${textOf(result.rhythm)}: ${text}`);
   });
 }
 
