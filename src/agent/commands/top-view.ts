@@ -5,12 +5,21 @@ import { styleText } from 'node:util';
 import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
-import { clipped, wrapped } from './wrapped.ts';
+import { clipped, hanging, wrapped } from './wrapped.ts';
 
 interface TopViewOptions {
   readonly colour: boolean;
   /** The size of the terminal window. If no size is given, the output is not truncated to fit a window. */
   readonly window?: { readonly rows: number; readonly columns: number };
+  /** The width at which long lines wrap if there is no window. By default, they do not wrap. */
+  readonly wrapAt?: number | undefined;
+}
+
+interface Look {
+  readonly paint: Paint;
+  readonly width: number;
+  /** Clips or wraps a line. The line must not be painted yet, because colour codes take no columns. */
+  readonly fit: (line: string, indent: number) => string;
 }
 
 /** Maximum number of history entries shown if the output does not go to a terminal window. */
@@ -28,13 +37,16 @@ interface Section {
   readonly lines: readonly string[];
 }
 
-export function topText(record: TopRecord, { colour, window }: TopViewOptions): string {
+export function topText(record: TopRecord, { colour, window, wrapAt }: TopViewOptions): string {
   const { rows, columns: width } = window ?? { rows: Infinity, columns: Infinity };
   const paint = colour ? coloured : plain;
-  const head = headOf(record).map((line) => clipped(printable(line), width));
-  const ill = illLines(record, paint, width);
-  const services = serviceLines(record, paint, width);
-  const history = stepsLines(record, paint, width);
+  const fit: Look['fit'] = (line, indent) =>
+    wrapAt === undefined ? clipped(line, width) : hanging(line, indent, wrapAt);
+  const look = { paint, width, fit };
+  const head = headOf(record).map((line) => fit(printable(line), 2));
+  const ill = illLines(record, look);
+  const services = serviceLines(record, look);
+  const history = stepsLines(record, look);
   const sections = [ill, services, history].filter((lines) => lines.length > 0);
   // Each section needs two extra lines: a title and a blank line. The last line of the window stays empty.
   const freeRows = Math.max(0, rows - 1 - head.length - 2 * sections.length);
@@ -86,53 +98,49 @@ function titled(title: string, shown: number, all: number): string {
   return shown < all ? `${title} (${shown} of ${all})` : title;
 }
 
-function illLines({ ill, now }: TopRecord, paint: Paint, width: number): readonly string[] {
+function illLines({ ill, now }: TopRecord, look: Look): readonly string[] {
   const rows = ill.map(({ status, name, since }) => [
     status,
-    nameText(name, width),
+    nameText(name, look.width),
     `since ${clockText(since, now)}`,
   ]);
-  return table(rows, paint, width);
+  return table(rows, look);
 }
 
-function serviceLines({ worst }: TopRecord, paint: Paint, width: number): readonly string[] {
+function serviceLines({ worst }: TopRecord, look: Look): readonly string[] {
   const rows = worst.map(({ level, service, usable, total, trouble }) => [
     level,
-    nameText(service, width),
+    nameText(service, look.width),
     `${usable}/${total}`,
     printable(trouble),
   ]);
   const kinds = worst.map(({ level, isPlanned }) => (isPlanned ? 'planned' : level));
-  return table(rows, paint, width, kinds);
+  return table(rows, look, kinds);
 }
 
 /** Lays out rows whose first cell is a status, and colours that cell by the status or by `kinds`. */
 function table(
   rows: readonly (readonly string[])[],
-  paint: Paint,
-  width: number,
+  { paint, fit }: Look,
   kinds: readonly string[] = [],
 ): readonly string[] {
   const lines = rows.length === 0 ? [] : columns(rows).split('\n');
   return lines.map((line, index) => {
     const [status = ''] = rows[index] ?? [];
-    return (
-      paint(status, kinds[index] ?? status) + clipped(line.trimEnd(), width).slice(status.length)
-    );
+    return fit(line.trimEnd(), 2).replace(status, paint(status, kinds[index] ?? status));
   });
 }
 
 /** Formats the history of cluster events, newest first. Long entries are wrapped to the window's width. */
-function stepsLines({ steps, now }: TopRecord, paint: Paint, width: number): readonly string[] {
-  const shown = width === Infinity ? steps.slice(0, stepsMax) : steps;
-  return shown.flatMap((step) => stepLines(step, now, paint, width));
+function stepsLines({ steps, now }: TopRecord, look: Look): readonly string[] {
+  const shown = look.width === Infinity ? steps.slice(0, stepsMax) : steps;
+  return shown.flatMap((step) => stepLines(step, now, look));
 }
 
 function stepLines(
   { at, status, name, text }: TopRecord['steps'][number],
   now: number,
-  paint: Paint,
-  width: number,
+  { paint, width, fit }: Look,
 ): readonly string[] {
   const time = clockText(at, now);
   const indent = ' '.repeat(time.length + 2);
@@ -143,7 +151,7 @@ function stepLines(
     stepLinesMax,
   );
   return [
-    `${time}  ${paint(status, status)}${first.slice(status.length)}`,
+    fit(`${time}  ${first}`, indent.length).replace(status, paint(status, status)),
     ...others.map((line) => indent + line),
   ];
 }

@@ -37,7 +37,8 @@ export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
           return isStopped ? 0 : fail(context, 'The agent has left or ended.');
         }
         const colour = terminal?.colour === true;
-        out(`${topText(await firstValueFrom(record$), { colour })}\n`);
+        const record = await firstValueFrom(record$);
+        out(`${topText(record, { colour, wrapAt: terminal?.columns() })}\n`);
         return 0;
       } catch (error) {
         return ownFailure(context, error);

@@ -38,7 +38,11 @@ export function folded(text: string, width: number): readonly string[] {
 /** Wraps a line of prose for a terminal, and indents its further lines. A pipe gets the line as it is. */
 export function paragraph(line: string, indent: number, terminal: Terminal | undefined): string {
   if (terminal === undefined) return line;
-  const width = Math.min(paragraphColumns, terminal.columns());
+  return hanging(line, indent, Math.min(paragraphColumns, terminal.columns()));
+}
+
+/** Wraps a line without dropping anything, and indents its further lines. */
+export function hanging(line: string, indent: number, width: number): string {
   const margin = ' '.repeat(indent < width / 2 ? indent : 2);
   const [first = ''] = folded(line, width);
   const rest = folded(line.slice(first.length).trimStart(), width - margin.length);

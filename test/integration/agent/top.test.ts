@@ -57,6 +57,13 @@ it.runIf(hasTerminals)('folkmoot top exits with 0 at Ctrl-C and at SIGTERM', asy
   expect(bySignal.text).toContain(leaveScreen);
 });
 
+it.runIf(hasTerminals)('folkmoot top -once wraps between words on a terminal', async () => {
+  const session = open(`stty columns 24; NO_COLOR=1 ${folkmoot} top -once`);
+  expect(await session.exitCode).toBe(0);
+  expect(session.text).toMatch(/^down {2}web {2}0\/1 {2}a: ttl\r?\n {2}critical\r?$/m);
+  expect(session.text).not.toMatch(/.{25}/);
+});
+
 it('folkmoot top prints the cluster once into a pipe, as plain lines', async () => {
   const piped = open(`${folkmoot} top`, false);
   expect(await piped.exitCode).toBe(0);

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { expect, it } from 'vitest';
 import { topText } from '../../../../src/agent/commands/top-view.ts';
 import type { TopRecord } from '../../../../src/ports/rpc/extensions/top-command.ts';
@@ -92,3 +93,19 @@ it('the screen of top lets no name reverse the text direction of its line', () =
   const text = topText({ ...record, observer: 'web\u202E1' }, { colour: false });
   expect(text).toContain('web?1 sees');
 });
+
+it.each([30, 40, 80, 120])(
+  'top -once wraps between words at %i columns, and drops none',
+  (wrapAt) => {
+    const frozen = { ...record, freeze: cause.repeat(2) };
+    const text = topText(frozen, { colour: false, wrapAt });
+    const longest = Math.max(...text.split('\n').map((line) => line.length));
+    expect(longest).toBeLessThanOrEqual(wrapAt);
+    expect(longest).toBeGreaterThan(wrapAt - 10);
+    expect(text.split(/\s+/)).toEqual(topText(frozen, { colour: false }).trimEnd().split(/\s+/));
+    const painted = topText(frozen, { colour: true, wrapAt });
+    expect(painted).toContain('14:03:00  \u001B[31mfailed\u001B[39m');
+    expect(painted).toContain('\n\u001B[31mdown\u001B[39m');
+    expect(stripVTControlCharacters(painted)).toBe(text);
+  },
+);
