@@ -8,8 +8,10 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   'Find and inspect services:': ['services', 'instances', 'resolve', 'watch', 'partitions'],
   'Offer services:': ['register', 'deregister', 'report', 'maint'],
   'Move between registries:': ['compare', 'mirror'],
+  'Other:': ['version', 'completion'],
 };
 
+/** A subcommand that has no group gets commander's default heading, which a test refuses. */
 export function helpGroupOf(subcommand: string): string {
-  return Object.entries(groups).find(([, names]) => names.includes(subcommand))?.[0] ?? 'Other:';
+  return Object.entries(groups).find(([, names]) => names.includes(subcommand))?.[0] ?? '';
 }

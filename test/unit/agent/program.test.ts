@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
+import { helpGroupOf } from '../../../src/agent/help-groups.ts';
 import { runProgram } from '../../../src/agent/program.ts';
 import type { StartFlags } from '../../../src/agent/start-flags.ts';
 import { noHost } from './commands/cli.ts';
@@ -93,6 +94,14 @@ describe('the command line', () => {
     expect(listedUnder('Find and inspect services:')).toContain('instances');
     expect(listedUnder('Diagnose problems:')).toContain('doctor');
     expect(listedUnder('Other:')).toEqual(['version', 'completion']);
+  });
+
+  it('has a help group for each subcommand', async () => {
+    const { out } = await run('--help');
+    const names = out.match(/(?<=^ {2})[a-z][a-z-]*(?= {2})/gm) ?? [];
+    expect(names).toEqual(expect.arrayContaining(['agent', 'members', 'completion']));
+    const ungrouped = [...names, 'unheard-of'].filter((name) => helpGroupOf(name) === '');
+    expect(ungrouped, 'add the subcommand to src/agent/help-groups.ts').toEqual(['unheard-of']);
   });
 
   it.each(['version', '--version', '-v', '-version', 'members -v'])(
