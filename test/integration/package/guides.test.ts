@@ -11,6 +11,7 @@ import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { compiled } from './compiled.ts';
 import { root } from './packaged-agent.ts';
 
 // Inside the repository, a program finds the package by its name, as it would after an install.
@@ -166,6 +167,29 @@ describe.concurrent('the guide', () => {
     expect(broken.text()).toContain('Counterexample: [3 servers; ');
   });
 
+  it('TESTING-YOUR-SERVERS has a test of two roles that passes with the right server', async () => {
+    expect(await testTwoRoles((code) => code)).toMatch(/ pass 1$/m);
+  });
+
+  it.each([1, 2, 3])(
+    'TESTING-YOUR-SERVERS finds a server that confirms before it copies (seed %i)',
+    async (seed) => {
+      const confirmFirst = (code: string): string =>
+        code.replace(/^(.*\n)( +response\.end\(\);\n)/m, '$2$1');
+      const output = await testTwoRoles(confirmFirst, seed);
+      expect(output).toContain('a confirmed record has no second copy');
+      expect(Number(/failed after (\d+) tests/.exec(output)?.[1])).toBeLessThanOrEqual(100);
+    },
+  );
+
+  it('TESTING-YOUR-SERVERS fails if the servers refuse every write', async () => {
+    const output = await testTwoRoles((code) =>
+      code.replace('response.end()', 'response.writeHead(503).end()'),
+    );
+    expect(output).toContain('no write succeeded');
+    expect(output).toMatch(/ fail 1$/m);
+  });
+
   it('TROUBLESHOOTING pings a member, or names the likely cause of a failed join', async () => {
     const [probe = ''] = blocksOf('TROUBLESHOOTING');
     const [member = ''] = blocksOf('GETTING-STARTED');
@@ -190,6 +214,17 @@ function blocksOf(guide: string, language = 'js'): readonly string[] {
   return [...blocks].flatMap(({ groups }) =>
     groups?.['name'] === language ? [groups['code'] ?? ''] : [],
   );
+}
+
+/** Type-checks and runs the guide's test of a writer and three log servers, and returns what it prints. */
+async function testTwoRoles(change: (code: string) => string, seed = 1): Promise<string> {
+  const [example = ''] = blocksOf('TESTING-YOUR-SERVERS', 'ts');
+  const settings = `fc.configureGlobal({ seed: ${seed}, endOnFailure: true, includeErrorInReport: true });\n`;
+  const { errors, javaScript } = await compiled(settings + change(example));
+  expect(errors).toBe('');
+  await using run = paste(javaScript, {});
+  await run.ended;
+  return run.text();
 }
 
 async function freeAddress(): Promise<string> {
