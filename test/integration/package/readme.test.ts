@@ -11,6 +11,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { compiled } from './compiled.ts';
 import { root } from './packaged-agent.ts';
 
 const text = readFileSync(join(root, 'README.md'), 'utf8');
@@ -126,6 +127,14 @@ describe.concurrent('the README', () => {
       await expectLine(one, `move the work of server-${second}`);
     },
   );
+
+  it('makes a wrong event name a compile error in the TypeScript form of its machine', async () => {
+    const [, types = ''] = /^```ts\n(.*?)^```$/ms.exec(text) ?? [];
+    const typed = hello + types + machine.replace('setup({ actors', 'setup({ types, actors');
+    expect((await compiled(typed)).errors).toBe('');
+    const wrong = typed.replace("'member.alive'", "'member-join'");
+    expect((await compiled(wrong)).errors).toMatch(/'member-join'+ does not exist in type/);
+  });
 
   it('has no other examples in JavaScript, and names pages and scripts that are there', () => {
     expect(others).toEqual([]);
