@@ -19,6 +19,6 @@ export async function compiled(code: string): Promise<{ errors: string; javaScri
     await compiler.ended;
     return { errors: compiler.text(), javaScript: readFileSync(join(folder, 'main.mjs'), 'utf8') };
   } finally {
-    removeFolder(folder);
+    await removeFolder(folder);
   }
 }
