@@ -45,9 +45,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: ed02597c79db4706",
-        "seed 20260801: 2d2068a7ce6d111c",
-        "seed 4294967295: 5cbdb6fbac232f7f",
+        "seed 1: 044c9d47a92b4b54",
+        "seed 20260801: 416ad9c7c3307c7d",
+        "seed 4294967295: 3ea3df57e30f9a2e",
       ]
     `);
   });
