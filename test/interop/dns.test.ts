@@ -23,6 +23,9 @@ import { waitFor } from '../support/wait-for.ts';
 
 const run = promisify(execFile);
 const addresses = ['127.0.0.1', '127.0.0.2'] as const;
+/** The instances of `shop` share one address, and each answers with its weight. */
+const shopWeights = [1, 10, 100, 512];
+let shops: { id: string; port: number; weight: number }[] = [];
 
 let crew = new Crew();
 let home = '';
@@ -38,6 +41,14 @@ async function setUp(startAgent: () => Promise<void>): Promise<void> {
     const server = createServer((_, response) => response.end(address)).listen(ports.web, address);
     crew.add({ [Symbol.asyncDispose]: async () => void server.close() });
   }
+  shops = [];
+  for (const weight of shopWeights) {
+    const port = await freePort('127.0.0.1');
+    const server = createServer((_, response) => response.end(`${weight}`));
+    server.listen(port, '127.0.0.1');
+    crew.add({ [Symbol.asyncDispose]: async () => void server.close() });
+    shops.push({ id: `shop-${weight}`, port, weight });
+  }
   await startAgent();
 }
 
@@ -48,7 +59,9 @@ async function startFolkmoot(): Promise<void> {
     await startFolkmootAgent({
       name: 'n1',
       flags: [`-dns-addr=127.0.0.1:${ports.dns}`, '-dns-domain=folkmoot', '-dns-domain=consul'],
-      config: { services: [service, other] },
+      config: {
+        services: [service, other, ...shops.map((shop) => ({ ...shop, service: 'shop' }))],
+      },
     }),
   );
 }
@@ -64,7 +77,13 @@ async function startConsul(): Promise<void> {
     Tags: ['v1'],
     Weights: { Passing: 3, Warning: 3 },
   };
-  for (const body of [service, other]) await consul.put('agent/service/register', body);
+  const ofShop = shops.map(({ id, port, weight }) => ({
+    Name: 'shop',
+    ID: id,
+    Port: port,
+    Weights: { Passing: weight, Warning: weight },
+  }));
+  for (const body of [...ofShop, service, other]) await consul.put('agent/service/register', body);
   await waitFor(async () => ((await consul.get('catalog/service/web')) as unknown[]).length === 2);
 }
 
@@ -93,6 +112,24 @@ async function start(name: string, text: string, args: readonly string[]): Promi
   await writeFile(file, text);
   const command = findProgram(name) ?? name;
   return crew.add(new Child({ command, args: args.map((arg) => arg.replace('FILE', file)) }));
+}
+
+/** Resolves to the port at which it offers the service. */
+async function startHaproxy(service: string): Promise<number> {
+  const port = await freePort('127.0.0.1');
+  const frame = [
+    'defaults',
+    '  mode http',
+    '  timeout connect 1s',
+    '  timeout client 5s',
+    '  timeout server 5s',
+    'frontend entry',
+    `  bind 127.0.0.1:${port}`,
+    '  default_backend web',
+  ];
+  const recipe = linesFor('haproxy').replace('_web.', `_${service}.`);
+  await start('haproxy', `${frame.join('\n')}\n${recipe}`, ['-db', '-f', 'FILE']);
+  return port;
 }
 
 function getFrom(port: number): Promise<string> {
@@ -174,20 +211,29 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
   });
 
   it.skipIf(findProgram('haproxy') === undefined)('gives HAProxy its servers', async () => {
-    const port = await freePort('127.0.0.1');
-    const frame = [
-      'defaults',
-      '  mode http',
-      '  timeout connect 1s',
-      '  timeout client 5s',
-      '  timeout server 5s',
-      'frontend entry',
-      `  bind 127.0.0.1:${port}`,
-      '  default_backend web',
-    ];
-    await start('haproxy', `${frame.join('\n')}\n${linesFor('haproxy')}`, ['-db', '-f', 'FILE']);
+    const port = await startHaproxy('web');
     expect(await reachedFrom(port)).toEqual(addresses);
   });
+
+  it.skipIf(findProgram('haproxy') === undefined)(
+    'gives HAProxy all instances on one address, and it counts their weights in steps of 256',
+    async () => {
+      const port = await startHaproxy('shop');
+      // Its round robin is exact as soon as it has all servers.
+      await waitFor(
+        async () => {
+          const counts: Record<string, number> = {};
+          for (let count = 0; count < 50; count += 1) {
+            const weight = await getFrom(port);
+            counts[weight] = (counts[weight] ?? 0) + 1;
+          }
+          expect(counts).toEqual({ 1: 10, 10: 10, 100: 10, 512: 20 });
+          return true;
+        },
+        { deadlineMs: 60_000 },
+      );
+    },
+  );
 
   it.skipIf(findProgram('nginx') === undefined)('gives nginx its servers', async () => {
     const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
