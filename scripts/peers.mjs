@@ -30,6 +30,11 @@ const systemPackages = [
     { file: '/usr/share/java/curator-x-discovery.jar', packageName: 'libcurator-discovery-java' },
     { file: '/usr/share/java/curator-recipes.jar', packageName: 'libcurator-recipes-java' },
     { file: '/usr/lib/python3/dist-packages/consul/__init__.py', packageName: 'python3-consul2' },
+    { program: 'losetup', packageName: 'mount' },
+    { program: 'mkfs.ext4', packageName: 'e2fsprogs' },
+    { program: 'mkfs.xfs', packageName: 'xfsprogs' },
+    { program: 'pgrep', packageName: 'procps' },
+    { program: 'ping', packageName: 'iputils-ping' },
   ].map((one) => ({ ...one, isLong: true })),
 ];
 
@@ -42,6 +47,7 @@ const services = [
   { program: 'nginx', packageName: 'nginx-light' },
   { program: 'unbound', packageName: 'unbound' },
   { program: 'dnsmasq', packageName: 'dnsmasq-base' },
+  { program: 'systemctl', packageName: 'systemd' },
 ];
 
 /**

@@ -1,12 +1,12 @@
 /** Catches an agent's signals from the first moment, so that none kills it or is lost while its code loads. */
 
+const signals = ['SIGINT', 'SIGTERM', 'SIGALRM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
+
 /** The signals that an agent handles. On `SIGUSR1` or `SIGUSR2`, the agent prints its metrics. */
-export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
+export type AgentSignal = (typeof signals)[number];
 
 /** Passes the signals to `listener`, beginning with those that arrived earlier. Returns a function that stops this. */
 export type HearSignals = (listener: (signal: AgentSignal) => void) => () => void;
-
-const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
 
 /** Catches the signals until the process ends. Catching SIGUSR1 also stops Node.js from opening its debugger. */
 export function catchSignals(): HearSignals {

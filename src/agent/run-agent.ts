@@ -68,9 +68,9 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
   }
 }
 
-type Stop = Extract<AgentSignal, 'SIGINT' | 'SIGTERM'>;
+type Stop = Extract<AgentSignal, 'SIGINT' | 'SIGTERM' | 'SIGALRM'>;
 
-const isStop = (signal: AgentSignal): signal is Stop => signal === 'SIGINT' || signal === 'SIGTERM';
+const isStop = (signal: AgentSignal): signal is Stop => signal in signalNames;
 
 interface Stopping {
   readonly signals: Observable<AgentSignal>;
@@ -201,6 +201,8 @@ class RunningAgent {
   async #stopBy(signal: Stop): Promise<number> {
     const { console } = this.#parts;
     console.announce(`Caught signal: ${signalNames[signal]}`);
+    // A restart needs a signal of its own: SIGINT and SIGTERM may be set to leave, and exit with 1 if they do not.
+    if (signal === 'SIGALRM') return 0;
     const { leaveOnTerminate, skipLeaveOnInterrupt } = this.#settings;
     const isGraceful = signal === 'SIGINT' ? !skipLeaveOnInterrupt : leaveOnTerminate;
     return isGraceful ? this.#leave() : 1;
@@ -246,6 +248,7 @@ class RunningAgent {
         return;
       case 'SIGINT':
       case 'SIGTERM':
+      case 'SIGALRM':
         return;
       default:
         signal satisfies never;
@@ -292,4 +295,5 @@ class RunningAgent {
 const signalNames: Readonly<Record<Stop, string>> = {
   SIGINT: 'interrupt',
   SIGTERM: 'terminated',
+  SIGALRM: 'alarm clock',
 };

@@ -1,0 +1,164 @@
+/** packaging/folkmoot.service with the shipped configuration, under a real systemd and beside a second member. */
+// @module-tag long
+
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+
+import { Child } from '../support/child.ts';
+import { Crew } from '../support/crew.ts';
+import { blockWith } from '../support/page-lines.ts';
+import { findProgram } from '../support/programs.ts';
+import { canBootSystemd, SystemdMachine } from '../support/systemd.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const witnessScript = fileURLToPath(new URL('../support/witness-process.mjs', import.meta.url));
+const patience = { deadlineMs: 60_000 };
+
+let crew: Crew;
+let machine: SystemdMachine;
+
+const run = (command: string) => machine.run(command);
+const configure = (name: string, config: object) =>
+  machine.write(`/etc/folkmoot/${name}.json`, JSON.stringify(config));
+const property = (name: string) => run(`systemctl show --value --property=${name} folkmoot`);
+const warnings = () => run('journalctl --unit=folkmoot --priority=warning --output=cat');
+
+async function dropIn(text: string): Promise<void> {
+  await machine.write('/etc/systemd/system/folkmoot.service.d/override.conf', text);
+  await run('systemctl daemon-reload');
+}
+
+async function shows(look: () => string | Promise<string>, wanted: string): Promise<void> {
+  await waitFor(async () => (expect(await look()).toContain(wanted), true), patience);
+}
+
+/** Starts a second member and the unit, whose agent has the service `db`. */
+async function startCluster() {
+  const address = `${machine.ip}:7001`;
+  const args = [witnessScript, address];
+  const child = crew.add(new Child({ prefix: machine.inNetwork, command: process.execPath, args }));
+  const latest = (subject: string) => child.lines.findLast((line) => line.startsWith(subject));
+  const sees = (line: string) => shows(() => latest(line.split(' ')[0] as string) ?? '', line);
+  await sees('db none');
+  // A busy machine can need longer for a start than the default grace period. A leave ends any grace period.
+  const db = { service: 'db', port: 5432, restartGraceMs: 120_000 };
+  await configure('30-node', { node_name: 'unit', retry_join: [address], services: [db] });
+  await run('systemctl start folkmoot && folkmoot ready');
+  await sees('db 1');
+  return { lines: child.lines, sees };
+}
+
+/** Starts the agent and a handler that never ends, and resolves to a look at the state of the handler's process. */
+async function startEndlessHandler(): Promise<() => Promise<string>> {
+  await configure('30-handler', { event_handlers: ['user=echo $$ > pid; exec sleep infinity'] });
+  await run('systemctl start folkmoot && folkmoot event deploy');
+  const pid = await waitFor(() => run('cat /var/lib/folkmoot/pid'), patience);
+  return () => run(`test -d /proc/${pid} && echo running || echo ended`);
+}
+
+const checkOf = (...args: string[]) => ({
+  service: { name: 'shop', port: 80, check: { args, interval: '1s' } },
+});
+
+describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and systemd)', () => {
+  beforeEach(async () => {
+    crew = new Crew();
+    machine = crew.add(new SystemdMachine());
+    await machine.booted();
+  });
+
+  afterEach(() => crew[Symbol.asyncDispose]());
+
+  it('passes the shipped check, reloads, comes back after a crash, and leaves at a stop', async () => {
+    const { sees } = await startCluster();
+    await waitFor(() => run('folkmoot resolve disk'), patience);
+    await configure('40-tags', { tags: { role: 'reloaded' } });
+    await run('systemctl reload folkmoot');
+    await sees('unit alive reloaded');
+
+    await run('folkmoot register -service=cache -port=6379');
+    await run(`kill -KILL ${await property('MainPID')}`);
+    await shows(() => property('NRestarts'), '1');
+    await shows(() => property('SubState'), 'running');
+    expect(await run('folkmoot resolve cache')).toContain('6379');
+    await sees('db 2');
+    await sees('unit alive');
+
+    await run('systemctl stop folkmoot');
+    await sees('unit left');
+    await sees('db none');
+    expect(await property('Result')).toBe('success');
+  });
+
+  it('keeps the services listed through a restart, which is no failure, and leaves at a shutdown', async () => {
+    const { lines, sees } = await startCluster();
+    const before = lines.length;
+    await run('systemctl restart folkmoot');
+    await sees('db 2');
+    await sees('unit alive');
+    expect(lines.slice(before).join('\n')).not.toMatch(/db none|unit left/);
+
+    // A reboot stops the units by starting this target.
+    await run('systemctl start --job-mode=replace-irreversibly shutdown.target');
+    await sees('unit left');
+    await shows(() => run('journalctl --unit=folkmoot --output=cat'), 'Caught signal: interrupt');
+    // A unit that fails also starts its `OnFailure=` units, which often call someone.
+    expect(await warnings()).not.toContain('Failed with result');
+  });
+
+  it('leaves on SIGTERM as `leave_on_terminate` says, and stays stopped', async () => {
+    const { sees } = await startCluster();
+    await run(`kill -TERM ${await property('MainPID')}`);
+    await sees('unit left');
+    await shows(() => property('SubState'), 'dead');
+    expect(await property('Result')).toBe('success');
+  });
+
+  it('restarts a release that does not catch the signal without a failure', async () => {
+    await dropIn('[Service]\nType=exec\nExecStart=\nExecStart=sleep infinity\n');
+    await run('systemctl start folkmoot && systemctl restart folkmoot');
+    await shows(() => run('journalctl --unit=folkmoot --output=cat'), 'Stopped');
+    expect(await warnings()).not.toContain('Failed with result');
+  });
+
+  it('shows a failed reload and the reason for a failed start among the warnings', async () => {
+    await run('systemctl start folkmoot');
+    await configure('40-wrong', { first_mistake: true });
+    await run('systemctl reload folkmoot');
+    await shows(warnings, 'Failed to reload configs');
+    expect(await warnings()).toContain('first_mistake');
+
+    await configure('40-wrong', { second_mistake: true });
+    await expect(run('systemctl restart folkmoot')).rejects.toThrow('failed');
+    await shows(warnings, 'second_mistake');
+    expect(await warnings()).not.toContain('EventMemberJoin');
+  });
+
+  it.runIf(findProgram('pgrep'))("lets a check see another user's process", async () => {
+    await run('cp /bin/sleep /usr/local/bin/shop && systemd-run --unit=shop shop infinity');
+    await configure('20-services', checkOf('pgrep', '-x', 'shop'));
+    await run('systemctl start folkmoot');
+    await shows(() => run('folkmoot instances shop'), 'passing');
+    await run('systemctl stop shop');
+    await shows(() => run('folkmoot instances shop'), 'warning');
+  });
+
+  it.each(['stop', 'restart'])('ends a running handler at a %s', async (command) => {
+    const handlerState = await startEndlessHandler();
+    await run(`systemctl ${command} folkmoot`);
+    await shows(handlerState, 'ended');
+  });
+
+  it.runIf(findProgram('ping'))(
+    "with the manual's drop-in, lets a check ping and a handler outlive the agent",
+    async () => {
+      await dropIn(blockWith('operations/PACKAGING.md', 'KillMode='));
+      await machine.setNetworkSysctl('ipv4/ping_group_range', '61184 65519');
+      await configure('20-services', checkOf('ping', '-c1', '127.0.0.1'));
+      const handlerState = await startEndlessHandler();
+      await shows(() => run('folkmoot instances shop'), 'passing');
+      await run('systemctl stop folkmoot');
+      expect(await handlerState()).toBe('running');
+    },
+  );
+});

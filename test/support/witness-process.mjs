@@ -1,0 +1,16 @@
+// A member that prints what it sees: the status and role of the member `unit`, and which of its starts offers `db`.
+import { createNode } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+
+const node = await createNode({ name: 'witness', bind: process.argv[2], logger: false });
+const registry = await createRegistry(node);
+
+node.member$.subscribe(() => {
+  const member = node.members.get('unit');
+  if (member) console.log(`unit ${member.status} ${member.tags.get('role')}`);
+});
+
+const epochs = new Set();
+registry.watch('db').subscribe(({ instances: [db] }) => {
+  console.log(`db ${db === undefined ? 'none' : epochs.add(db.epoch).size}`);
+});
