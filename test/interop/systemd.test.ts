@@ -56,6 +56,8 @@ async function startEndlessHandler(): Promise<() => Promise<string>> {
   return () => run(`test -d /proc/${pid} && echo running || echo ended`);
 }
 
+const statusOfShop = () => run("folkmoot instances shop | sed -n '2s/ .*//p'");
+
 const checkOf = (...args: string[]) => ({
   service: { name: 'shop', port: 80, check: { args, interval: '1s' } },
 });
@@ -138,9 +140,9 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
     await run('cp /bin/sleep /usr/local/bin/shop && systemd-run --unit=shop shop infinity');
     await configure('20-services', checkOf('pgrep', '-x', 'shop'));
     await run('systemctl start folkmoot');
-    await shows(() => run('folkmoot instances shop'), 'passing');
+    await shows(statusOfShop, 'passing');
     await run('systemctl stop shop');
-    await shows(() => run('folkmoot instances shop'), 'warning');
+    await shows(statusOfShop, 'warning');
   });
 
   it.each(['stop', 'restart'])('ends a running handler at a %s', async (command) => {
@@ -156,7 +158,7 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
       await machine.setNetworkSysctl('ipv4/ping_group_range', '61184 65519');
       await configure('20-services', checkOf('ping', '-c1', '127.0.0.1'));
       const handlerState = await startEndlessHandler();
-      await shows(() => run('folkmoot instances shop'), 'passing');
+      await shows(statusOfShop, 'passing');
       await run('systemctl stop folkmoot');
       expect(await handlerState()).toBe('running');
     },

@@ -36,6 +36,7 @@ const longest = [
   'interop/released-options',
   'interop/released-types',
   'interop/rpc',
+  'interop/systemd',
   'property/clients/differential-net',
   'property/recovery/recovery',
   'property/registry/partitioned-log',

@@ -37,13 +37,15 @@ const shutDown = String.raw`
   ioctl($folder, 0x8004587d, my $how = pack('L', 2)) or die $!;
 `;
 
+/** The /dev of a container lacks the loop devices that the kernel adds later. Elsewhere, this mount is there already. */
+const showNewDevices = 'mount -t devtmpfs none /dev 2> /dev/null';
+
 /** Whether this is root, with mount namespaces, a free loop device and the programs for that file system. */
 export function canCutPower(fileSystem: FileSystem): boolean {
   const [losetup, ...others] = ['losetup', 'perl', `mkfs.${fileSystem}`].map(findProgram);
   if (losetup === undefined || others.includes(undefined)) return false;
-  // A container can be told of a free device for which its /dev has no file.
-  const device = spawnSync('unshare', ['--mount', losetup, '--find'], { encoding: 'utf8' });
-  return device.status === 0 && existsSync(device.stdout.trim());
+  const probe = `${showNewDevices}; test -b "$("$0" --find)"`;
+  return spawnSync('unshare', ['--mount', 'sh', '-c', probe, losetup]).status === 0;
 }
 
 /** Adds `count` disks to the crew, and proves for each that a cut keeps a synced write and loses an unsynced one. */
@@ -79,7 +81,13 @@ export class Disk implements AsyncDisposable {
   constructor(type: FileSystem) {
     this.#type = type;
     const hold = 'cd "$0" && mkdir memory disk && mount -t tmpfs none memory && echo held';
-    const args = ['--mount', 'sh', '-c', `${hold} && exec sleep infinity`, this.#folder];
+    const args = [
+      '--mount',
+      'sh',
+      '-c',
+      `${showNewDevices}; ${hold} && exec sleep infinity`,
+      this.#folder,
+    ];
     this.#holder = new Child({ command: 'unshare', args });
   }
 
