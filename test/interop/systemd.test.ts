@@ -28,7 +28,7 @@ async function dropIn(text: string): Promise<void> {
   await run('systemctl daemon-reload');
 }
 
-async function shows(look: () => string | Promise<string>, wanted: string): Promise<void> {
+async function expectSoon(look: () => string | Promise<string>, wanted: string): Promise<void> {
   await waitFor(async () => (expect(await look()).toContain(wanted), true), patience);
 }
 
@@ -38,7 +38,7 @@ async function startCluster() {
   const args = [witnessScript, address];
   const child = crew.add(new Child({ prefix: machine.inNetwork, command: process.execPath, args }));
   const latest = (subject: string) => child.lines.findLast((line) => line.startsWith(subject));
-  const sees = (line: string) => shows(() => latest(line.split(' ')[0] as string) ?? '', line);
+  const sees = (line: string) => expectSoon(() => latest(line.split(' ')[0] as string) ?? '', line);
   await sees('db none');
   // A busy machine can need longer for a start than the default grace period. A leave ends any grace period.
   const db = { service: 'db', port: 5432, restartGraceMs: 120_000 };
@@ -80,8 +80,8 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
 
     await run('folkmoot register -service=cache -port=6379');
     await run(`kill -KILL ${await property('MainPID')}`);
-    await shows(() => property('NRestarts'), '1');
-    await shows(() => property('SubState'), 'running');
+    await expectSoon(() => property('NRestarts'), '1');
+    await expectSoon(() => property('SubState'), 'running');
     expect(await run('folkmoot resolve cache')).toContain('6379');
     await sees('db 2');
     await sees('unit alive');
@@ -103,7 +103,10 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
     // A reboot stops the units by starting this target.
     await run('systemctl start --job-mode=replace-irreversibly shutdown.target');
     await sees('unit left');
-    await shows(() => run('journalctl --unit=folkmoot --output=cat'), 'Caught signal: interrupt');
+    await expectSoon(
+      () => run('journalctl --unit=folkmoot --output=cat'),
+      'Caught signal: interrupt',
+    );
     // A unit that fails also starts its `OnFailure=` units, which often call someone.
     expect(await warnings()).not.toContain('Failed with result');
   });
@@ -112,14 +115,14 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
     const { sees } = await startCluster();
     await run(`kill -TERM ${await property('MainPID')}`);
     await sees('unit left');
-    await shows(() => property('SubState'), 'dead');
+    await expectSoon(() => property('SubState'), 'dead');
     expect(await property('Result')).toBe('success');
   });
 
   it('restarts a release that does not catch the signal without a failure', async () => {
     await dropIn('[Service]\nType=exec\nExecStart=\nExecStart=sleep infinity\n');
     await run('systemctl start folkmoot && systemctl restart folkmoot');
-    await shows(() => run('journalctl --unit=folkmoot --output=cat'), 'Stopped');
+    await expectSoon(() => run('journalctl --unit=folkmoot --output=cat'), 'Stopped');
     expect(await warnings()).not.toContain('Failed with result');
   });
 
@@ -127,12 +130,12 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
     await run('systemctl start folkmoot');
     await configure('40-wrong', { first_mistake: true });
     await run('systemctl reload folkmoot');
-    await shows(warnings, 'Failed to reload configs');
+    await expectSoon(warnings, 'Failed to reload configs');
     expect(await warnings()).toContain('first_mistake');
 
     await configure('40-wrong', { second_mistake: true });
     await expect(run('systemctl restart folkmoot')).rejects.toThrow('failed');
-    await shows(warnings, 'second_mistake');
+    await expectSoon(warnings, 'second_mistake');
     expect(await warnings()).not.toContain('EventMemberJoin');
   });
 
@@ -140,15 +143,15 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
     await run('cp /bin/sleep /usr/local/bin/shop && systemd-run --unit=shop shop infinity');
     await configure('20-services', checkOf('pgrep', '-x', 'shop'));
     await run('systemctl start folkmoot');
-    await shows(statusOfShop, 'passing');
+    await expectSoon(statusOfShop, 'passing');
     await run('systemctl stop shop');
-    await shows(statusOfShop, 'warning');
+    await expectSoon(statusOfShop, 'warning');
   });
 
   it.each(['stop', 'restart'])('ends a running handler at a %s', async (command) => {
     const handlerState = await startEndlessHandler();
     await run(`systemctl ${command} folkmoot`);
-    await shows(handlerState, 'ended');
+    await expectSoon(handlerState, 'ended');
   });
 
   it.runIf(findProgram('ping'))(
@@ -158,7 +161,7 @@ describe.runIf(canBootSystemd)('the unit under systemd (needs root, cgroup2 and 
       await machine.setNetworkSysctl('ipv4/ping_group_range', '61184 65519');
       await configure('20-services', checkOf('ping', '-c1', '127.0.0.1'));
       const handlerState = await startEndlessHandler();
-      await shows(statusOfShop, 'passing');
+      await expectSoon(statusOfShop, 'passing');
       await run('systemctl stop folkmoot');
       expect(await handlerState()).toBe('running');
     },
