@@ -130,16 +130,6 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     });
   });
 
-  it('for a restart ends the agent without a leave or a failure, whatever the configuration says', async () => {
-    await using crew = new Crew();
-    const other = crew.add(await startFolkmootAgent());
-    const [config, flags] = [{ leave_on_terminate: true }, [`-join=${other.address}`]];
-    const agent = crew.add(await startFolkmootAgent({ name: 'a', config, flags }));
-    agent.signal('SIGALRM');
-    expect(await agent.exitCode()).toBe(0);
-    await waitFor(async () => statuses(await other.view())['a'] === 'failed');
-  });
-
   it('that is repeated during the leave ends the agent at once', async () => {
     await using crew = new Crew();
     // Who is alone has nobody to tell, and is gone before anybody can press a key twice.

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
+import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { root, startPackaged } from './packaged-agent.ts';
@@ -43,6 +44,20 @@ describe('the systemd unit', () => {
     agent.child.signal('SIGINT');
     await agent.child.ended;
     expect(agent.child.process.exitCode).toBe(0);
+  });
+
+  it('starts an agent that neither leaves nor fails on the signal for a restart', async () => {
+    await using agent = await startPackaged(one('ExecStart').split(' '));
+    await using other = await startFolkmootAgent();
+    await using client = await agent.client();
+    await client.join([other.address]);
+    const name = await waitFor(async () =>
+      Object.keys(await other.view()).find((member) => member !== other.name),
+    );
+    agent.child.signal(one('RestartKillSignal') as NodeJS.Signals);
+    await agent.child.ended;
+    expect(agent.child.ending).toBe('exit code 0');
+    await waitFor(async () => (await other.view())[name]?.status === 'failed');
   });
 
   it('writes to journald with a priority in each line', async () => {
