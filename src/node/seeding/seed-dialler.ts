@@ -7,12 +7,13 @@ import { joinConcurrencyMax } from '../../core/joining/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ResolvedTarget } from '../joining/address-resolver.ts';
 
-/** The result of dialling a seed: `joined` if a member answered, and `failed` otherwise. */
-export type DialOutcome = 'joined' | 'failed';
+/** The result of dialling a seed: `joined` if a member answered, `silent` after a timeout, and `failed` otherwise. */
+export type DialOutcome = 'joined' | 'silent' | 'failed';
 
 export interface Candidate extends ResolvedTarget {
   /** Whether this address has never been dialled. */
   readonly isNew: boolean;
+  readonly isByName: boolean;
   /** Called just before the dial. Returns whether the address still needs to be dialled. */
   isWanted(): boolean;
   /** Tries to join the address. Never rejects. */
@@ -35,6 +36,8 @@ export class SeedDialler {
   readonly #setting: DiallerSetting;
   readonly #waiting = new Map<string, Candidate>();
   readonly #running = new Map<string, Candidate>();
+  /** Configured seeds that the snapshot has too. A refusal or another name there must count, so they are dialled next. */
+  readonly #seconds = new WeakMap<Candidate, Candidate>();
   /** The number of waiting seeds that were never dialled. */
   #newWaiting = 0;
   #wave = firstWave;
@@ -57,7 +60,9 @@ export class SeedDialler {
   offer(candidates: readonly Candidate[]): void {
     for (const candidate of candidates) {
       const address = formatAddress(candidate.target);
-      if (this.#running.has(address) || this.#waiting.has(address)) continue;
+      const first = this.#running.get(address) ?? this.#waiting.get(address);
+      if (first?.isByName === true && !candidate.isByName) this.#seconds.set(first, candidate);
+      if (first !== undefined) continue;
       this.#waiting.set(address, candidate);
       if (candidate.isNew) this.#newWaiting += 1;
     }
@@ -94,7 +99,7 @@ export class SeedDialler {
       this.#unqueue(address, candidate);
       if (!candidate.isWanted()) continue;
       this.#running.set(address, candidate);
-      void candidate.dial().then((outcome) => this.#ended(address, outcome));
+      void candidate.dial().then((outcome) => this.#ended(address, candidate, outcome));
     }
   }
 
@@ -103,12 +108,14 @@ export class SeedDialler {
     if (isNew) this.#newWaiting -= 1;
   }
 
-  #ended(address: string, outcome: DialOutcome): void {
+  #ended(address: string, candidate: Candidate, outcome: DialOutcome): void {
     this.#running.delete(address);
-    if (outcome === 'failed') this.#dial(1);
+    const second = this.#seconds.get(candidate);
+    if (outcome === 'failed' && second !== undefined) this.offer([second]);
+    if (outcome !== 'joined') this.#dial(1);
     else {
-      for (const [other, candidate] of this.#waiting) {
-        if (!candidate.isWanted()) this.#unqueue(other, candidate);
+      for (const [other, waiting] of this.#waiting) {
+        if (!waiting.isWanted()) this.#unqueue(other, waiting);
       }
       if (this.#waiting.size > 0) this.#pause(firstWave);
     }

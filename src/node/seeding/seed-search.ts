@@ -147,6 +147,7 @@ export class SeedSearch {
 
   #offer(targets: readonly ResolvedTarget[], isRetrying: boolean): void {
     const { live, dialler, ownAddresses } = this.#setting;
+    const { isByName } = this.#finder;
     const isOwn = ownAddresses();
     this.isListed ||= targets.some(({ target }) => isOwn(target));
     const candidates = targets.flatMap((seed) => {
@@ -154,7 +155,7 @@ export class SeedSearch {
       const isNew = !this.#tried.has(address);
       if (isOwn(seed.target) || live.addresses.has(address) || !(isNew || isRetrying)) return [];
       const isWanted = (): boolean => this.#isWanted(address);
-      return [{ ...seed, isNew, isWanted, dial: () => this.#dial(seed, isNew) }];
+      return [{ ...seed, isNew, isByName, isWanted, dial: () => this.#dial(seed, isNew) }];
     });
     dialler.offer(candidates.sort((a, b) => Number(b.isNew) - Number(a.isNew)));
   }
@@ -187,7 +188,7 @@ export class SeedSearch {
       const failure = failedAddress(first, [seed]);
       if (failure === undefined) this.isListed = true;
       else this.record.failed(seed, failure);
-      return 'failed';
+      return first.reason === 'timeout' ? 'silent' : 'failed';
     }
     if (!live.addresses.has(address)) this.#aliases += 1;
     this.record.joined(seed);
