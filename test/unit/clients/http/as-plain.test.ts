@@ -2,11 +2,15 @@
 // @module-tag io
 
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import http from 'node:http';
 import type { ClientRequest, IncomingMessage, Server } from 'node:http';
 import https from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { PassThrough } from 'node:stream';
+import type { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 
 import { describe, expect, it, vi } from 'vitest';
@@ -205,4 +209,21 @@ describe.skipIf(!hasProxyEnv)('with proxyEnv (Node.js 22.21, 24.5 or later)', ()
       expect(await answerOf(http.get(`http://127.0.0.1:${plain.port}/`, { agent }))).toBe('proxy');
     },
   );
+});
+
+it('an upload whose body fails reports the error of the body first', async () => {
+  const server = http.createServer((request) => request.resume());
+  const agent = new RegistryAgent(registryOf(await started('files', server)).asRegistry());
+  closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
+  const upload = (body: Readable) =>
+    new Promise((resolve) => {
+      pipeline(body, http.request(url, { method: 'PUT', agent }).on('error', resolve)).catch(
+        resolve,
+      );
+    });
+  expect(await upload(createReadStream('no-such-file'))).toMatchObject({ code: 'ENOENT' });
+  const [body, error] = [new PassThrough(), new Error('the source broke')];
+  body.write('a part');
+  server.once('request', () => body.destroy(error));
+  expect(await upload(body)).toBe(error);
 });
