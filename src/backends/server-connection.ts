@@ -14,6 +14,7 @@ import type { NodeLogger } from '../node/logger.ts';
 import type { Clock } from '../registry/clock.ts';
 import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
 import { decodeCheckOutputs } from '../wire/check-outputs.ts';
+import { withoutDeadline } from '../system/deadline.ts';
 import type { Backend } from './backend.ts';
 import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
@@ -105,7 +106,7 @@ export class ServerConnection {
     }
     await prepare?.();
     const registrar = await (this.#registrar ??= createRegistrar(this.#registrarOptions));
-    const reply = await registrar.request(request());
+    const reply = await withoutDeadline(() => registrar.request(request()));
     if (reply.ok) return { outputs: reply.outputs };
     throw FolkmootError.from(reply.error);
   };

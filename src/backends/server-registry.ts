@@ -12,6 +12,7 @@ import { serviceParser } from '../registry/options/service-parser.ts';
 import { ServiceRegistry } from '../registry/service-registry.ts';
 import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
+import { withoutDeadline } from '../system/deadline.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { ServerTools } from './server-connection.ts';
@@ -47,7 +48,7 @@ export async function openServerRegistry(
     expired: (expiry) => registrations.expire(expiry),
     runCheck: (run) => void runs.run(run).then((result) => connection.ran(result)), // Never rejects.
   });
-  await connection.open();
+  await withoutDeadline(() => connection.open());
   const { view, ask, address: nodeAddress } = connection;
   const registrations = new Registrations({
     ask,

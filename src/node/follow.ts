@@ -2,6 +2,7 @@
 
 import { backOffMs } from '../model/back-off.ts';
 import { optionError } from '../model/option-error.ts';
+import { withoutDeadline } from '../system/deadline.ts';
 import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
@@ -96,7 +97,7 @@ export class Followers<Peer> implements Following<Peer> {
     this.gone(key);
     const run: Run<Peer> = { peer, location, failures: 0, call: undefined, retry: undefined };
     this.#runs.set(key, run);
-    void this.#call(key, run); // Never rejects.
+    void withoutDeadline(() => this.#call(key, run)); // Never rejects.
   }
 
   gone(key: string): void {

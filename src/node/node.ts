@@ -1,6 +1,7 @@
 /** The entry point: starts a node from its options. */
 
 import { FolkmootError } from '../model/error.ts';
+import { withoutDeadline } from '../system/deadline.ts';
 import type { FolkmootNode } from './api.ts';
 import { warnOfOpenPort } from './open-port.ts';
 import { resolveOptions } from './options/options.ts';
@@ -23,7 +24,8 @@ import { runtimeStarter } from './start-runtime.ts';
  */
 export async function createNode(options: NodeOptions = {}): Promise<FolkmootNode> {
   const resolved = resolveOptions(options);
-  const node = await startNode(resolved, runtimeStarter(resolved)).catch(async (error: unknown) => {
+  const starting = withoutDeadline(() => startNode(resolved, runtimeStarter(resolved)));
+  const node = await starting.catch(async (error: unknown) => {
     throw resolved.runtime.sharing === undefined ? await withSharingRemedy(error) : error;
   });
   warnOfOpenPort(resolved, node.bound);

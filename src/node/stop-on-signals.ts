@@ -13,6 +13,7 @@ import { stopTimeoutOf } from './stopping.ts';
 import { SignalStops } from './signal-stops.ts';
 import type { SignalStop } from './signal-stops.ts';
 import { StopTarget } from './stop-target.ts';
+import { withoutDeadline } from '../system/deadline.ts';
 import type { StopSignal } from '../system/signals.ts';
 
 /** What `stopOnSignals` can stop: a node, or a registry on any backend. */
@@ -90,7 +91,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       if (isStopping) process.exit(128 + constants.signals[signal]);
       isStopping = true;
       if (isShared) sharedSignal = signal;
-      void stop(); // Never rejects.
+      void withoutDeadline(stop); // Never rejects.
     },
     tidy() {
       held.releaseIfEnded();

@@ -4,6 +4,7 @@
  * worker threads are not available.
  */
 
+import { withoutDeadline } from '../system/deadline.ts';
 import { inNextTurn } from '../system/next-turn.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { EngineSession } from './engine-session.ts';
@@ -92,10 +93,10 @@ class InlineInstance implements EngineInstance {
     }
   }
 
-  /** Delivers the message asynchronously, as a message port does. */
+  /** Delivers the message asynchronously, and without the caller's deadline, as a message port does. */
   post(message: ToEngine): void {
     inNextTurn(() => {
-      if (!this.#isOver) this.#session?.receive(message);
+      if (!this.#isOver) withoutDeadline(() => this.#session?.receive(message));
     });
   }
 
