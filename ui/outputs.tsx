@@ -84,16 +84,19 @@ interface ChangesProps {
 }
 
 function Changes({ changes, loadedAt }: ChangesProps): JSX.Element | null {
-  if (changes.length === 0) return null;
+  // The last entry is the oldest known status, and no change.
+  if (changes.length <= 1) return null;
   return (
     <div class="changes also">
       {changesText(changes.map(({ ageMs }) => ageMs)) || 'changed earlier'}:
       <ol aria-label="Latest changes, the newest first">
-        {changes.slice(0, changesShown).map(({ status, ageMs }, index) => (
-          <li key={index}>
-            <When at={loadedAt - ageMs} now={Date.now()} /> <Mark is={status} />
-          </li>
-        ))}
+        {changes
+          .slice(0, Math.min(changesShown, changes.length - 1))
+          .map(({ status, ageMs }, index) => (
+            <li key={index}>
+              <When at={loadedAt - ageMs} now={Date.now()} /> <Mark is={status} />
+            </li>
+          ))}
       </ol>
     </div>
   );

@@ -60,6 +60,7 @@ export interface CheckContext {
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
   readonly answeredAt: number | undefined;
+  readonly isBlocked: () => boolean;
   readonly changed: (check: RunningCheck) => void;
   readonly judged: (check: string, outcome: CheckOutcome) => void;
   readonly expired: (check: string, criticalForMs: number) => void;
@@ -112,6 +113,7 @@ export class CheckHost {
     const { id, port, resumed, start, answeredAt, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
     const { run, slots, descriptors, stopped } = this.#runner(id, spec);
+    const workload = () => ({ ...this.#beat.workload(), isBlocked: context.isBlocked() });
     return new RunningCheck({
       spec,
       resumed,
@@ -121,7 +123,7 @@ export class CheckHost {
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,
-      workload: needsMainThread(spec.probe, port) ? () => this.#beat.workload() : undefined,
+      workload: needsMainThread(spec.probe, port) ? workload : undefined,
       slots,
       descriptors,
       seed: randomInteger(random, 2 ** 32),

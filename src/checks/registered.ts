@@ -50,10 +50,10 @@ export class Registered {
   get record(): ServiceRecord {
     const all = [...this.#checks.values()];
     const plain = { ...this.#record, ...this.#state, checks: all.map(({ summary }) => summary) };
-    if (!all.some(({ isInPanicMode }) => isInPanicMode)) return plain;
-    const checks = all.map(({ summary, isInPanicMode }) =>
-      isInPanicMode ? withTimeoutRemark(summary) : summary,
-    );
+    const isMarked = (one: RunningCheck): boolean =>
+      one.isInPanicMode || (one.isLate && one.summary.status === 'critical');
+    if (!all.some(isMarked)) return plain;
+    const checks = all.map((one) => (isMarked(one) ? withTimeoutRemark(one.summary) : one.summary));
     const marked = { ...plain, checks };
     const bytesMax = this.recordBytesMax ?? limits.catalogueBodyBytesMax;
     return serviceRecordBytes(marked) <= bytesMax ? marked : plain;
@@ -68,9 +68,8 @@ export class Registered {
 
   /** Notes the changes in a record that is being published. */
   remember(record: ServiceRecord, now: number): void {
-    this.#log = this.#log
-      ? nextLog(this.#log, record, now)
-      : firstLog(record, this.#isRestored ? undefined : now);
+    const log = this.#log ?? firstLog(record, this.#isRestored ? undefined : now);
+    this.#log = nextLog(log, record, now, (name) => this.check(name)?.isFirstResult === true);
   }
 
   /** Returns a function that brings back the earlier mode, with its age. */

@@ -19,6 +19,7 @@ import type { Random } from '../model/random.ts';
 import { serviceStatus } from '../model/service.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { descriptorsMax } from '../system/descriptors.ts';
+import { hasBlockedRemark } from '../model/timeout-remark.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
@@ -218,6 +219,7 @@ export class Registrar {
       id,
       port,
       ...from,
+      isBlocked: () => this.#registered.get(id)?.record.checks.some(hasBlockedRemark) === true,
       changed: (check) => this.#results.add(id, check),
       judged: (check, outcome) => {
         this.#options.note(verdictNote({ service, id, check }, outcome));

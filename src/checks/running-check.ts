@@ -72,6 +72,9 @@ export class RunningCheck {
   });
 
   readonly spec: CheckSpec;
+  /** Whether the check is critical, but overload can still explain that. */
+  isLate = false;
+  isFirstResult = false;
   readonly #options: RunningCheckOptions;
   readonly #actor: ActorRefFrom<typeof checkMachine>;
   #status: CheckStatus;
@@ -148,7 +151,7 @@ export class RunningCheck {
     return { status: this.#status, output: this.output.output };
   }
 
-  /** When the check last had a result other than a timeout. */
+  /** When the check last had a result other than a timeout or a blocked event loop. */
   get answeredAt(): number {
     return this.#answeredAt;
   }
@@ -259,26 +262,30 @@ export class RunningCheck {
 
   #saw(snapshot: SnapshotFrom<typeof checkMachine>): void {
     const now = this.#options.now();
-    const { last } = snapshot.context;
+    const { last, hasPassed } = snapshot.context;
+    const isOfLoop = this.spec.probe.kind === 'event-loop';
     const isTimeout = last?.status === 'critical' && timeoutOutput.test(last.output);
     if (snapshot.context.results !== this.#results) {
       this.#results = snapshot.context.results;
       if (snapshot.context.ttlMs !== undefined) this.#ranAt = now;
       this.#tookMs = now - (this.#ranAt ?? now);
-      if (!isTimeout) this.#answeredAt = now;
+      if (!isTimeout && !(isOfLoop && last?.status === 'critical')) this.#answeredAt = now;
     }
     const verdict = statusOfCheck(snapshot);
     if (last?.status === 'critical') this.#hasOnlyTimeouts &&= isTimeout;
     else if (verdict !== 'critical') this.#hasOnlyTimeouts = true;
     const isHung = now - this.#statusSince >= this.#lateMsMax || this.#overloadLeftMs <= 0;
     if (verdict === 'critical' && isHung) this.#hasOnlyTimeouts = false;
-    const wasInPanicMode = this.#isInPanicMode;
+    const [wasInPanicMode, wasLate] = [this.#isInPanicMode, this.isLate];
+    const mayBeBusy = isOfLoop ? hasPassed && this.#overloadLeftMs > 0 : this.#hasOnlyTimeouts;
+    this.isLate = verdict === 'critical' && mayBeBusy;
     this.#isInPanicMode = verdict === 'critical' && this.#hasOnlyTimeouts && this.#isNeeded;
     this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
     const status = this.#isInPanicMode ? 'warning' : verdict;
     if (verdict === 'critical' && this.#isInPanicMode !== wasInPanicMode)
       this.#options.judged({ ...this.latest, status });
-    if (status === this.#status && this.#isInPanicMode === wasInPanicMode) return;
+    if (status === this.#status && this.isLate === wasLate) return;
+    this.isFirstResult = this.#results === 1;
     this.#status = status;
     this.#statusSince = now;
     this.#options.changed(this);

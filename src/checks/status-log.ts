@@ -12,8 +12,7 @@ interface Period<T> {
 
 interface CheckLog {
   readonly name: string;
-  readonly status: CheckStatus;
-  /** The newest comes first. */
+  /** The newest comes first. The last one is the oldest known status, and no change. */
   readonly changes: readonly { readonly status: CheckStatus; readonly at: number }[];
 }
 
@@ -26,21 +25,23 @@ export interface StatusLog {
 
 /** Begins a log with the first record of an instance. `since` is unknown if the record was restored. */
 export function firstLog(record: ServiceRecord, since: number | undefined): StatusLog {
-  return {
-    mode: { value: record.mode, since },
-    health: { value: recordStatus(record), since },
-    checks: record.checks.map(({ name, status }) => ({ name, status, changes: [] })),
-  };
+  const health = { value: recordStatus(record), since };
+  return { mode: { value: record.mode, since }, health, checks: [] };
 }
 
-export function nextLog(log: StatusLog, record: ServiceRecord, now: number): StatusLog {
+export function nextLog(
+  log: StatusLog,
+  record: ServiceRecord,
+  now: number,
+  isFirstResult: (check: string) => boolean,
+): StatusLog {
   const next = <T>(period: Period<T>, value: T): Period<T> =>
     period.value === value ? period : { value, since: now };
   const checks = record.checks.map(({ name, status }): CheckLog => {
-    const known = log.checks.find((check) => check.name === name) ?? { name, status, changes: [] };
-    if (known.status === status) return known;
-    const changes = [{ status, at: now }, ...known.changes].slice(0, statusChangesMax);
-    return { name, status, changes };
+    const known = log.checks.find((check) => check.name === name) ?? { name, changes: [] };
+    if (known.changes[0]?.status === status) return known;
+    const earlier = known.changes.length === 1 && isFirstResult(name) ? [] : known.changes;
+    return { name, changes: [{ status, at: now }, ...earlier].slice(0, statusChangesMax) };
   });
   return {
     mode: next(log.mode, record.mode),

@@ -5,10 +5,10 @@
 
 import type { CheckOutput, CheckStatus } from './service.ts';
 
-/** Maximum number of status changes that an owner remembers for each check. */
+/** Maximum number of statuses that an owner remembers for each check. */
 export const statusChangesMax = 32;
 
-const recentMinutes = 10;
+const recentMs = 600_000;
 const units = ['d', 'h', 'min', 's'];
 
 export interface StatusChange {
@@ -20,7 +20,7 @@ export interface StatusChange {
 export interface StatusHistory {
   /** The mode of the instance, or its health if it is serving. */
   readonly status: string;
-  /** For each check, in the order of the outputs, its latest changes. The newest comes first. */
+  /** For each check, in the order of the outputs, its latest changes, the newest first, and then the status before them. */
   readonly changes: readonly (readonly StatusChange[])[];
   /** How long the instance has had `status`. Unknown if that began before a restart. */
   readonly ageMs?: number | undefined;
@@ -53,10 +53,10 @@ export function formatAge(ageMs: number): string {
     .trimEnd();
 }
 
-/** Says how often a check has changed lately, given the ages of its changes. Returns `''` if it has not. */
+/** Says how often a check has changed lately, or `''`. The count covers only the time since its oldest known status. */
 export function changesText(agesMs: readonly number[]): string {
-  const count = agesMs.filter((ageMs) => ageMs <= recentMinutes * 60_000).length;
+  const count = agesMs.slice(0, -1).filter((ageMs) => ageMs <= recentMs).length;
   if (count === 0) return '';
   const times = count === 1 ? 'once' : `${count} times`;
-  return `changed ${count < statusChangesMax ? times : `at least ${times}`} in ${recentMinutes} min`;
+  return `changed ${times} in ${formatAge(Math.min(recentMs, agesMs.at(-1) ?? 0))}`;
 }

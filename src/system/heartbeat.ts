@@ -16,6 +16,8 @@ export interface Workload {
   readonly activeMs: number;
   /** How often a server has made progress with a request. */
   readonly steps: number;
+  /** Whether an event-loop check already reports the thread as blocked, so that no timeout needs to. */
+  readonly isBlocked?: boolean;
 }
 
 const heartbeats = new Set<Heartbeat>();
@@ -42,7 +44,8 @@ export function workload(): Workload {
 
 /** Whether the thread has worked on requests with hardly a break, in the `ms` between two readings. */
 export function isSaturated(before: Workload, now: Workload, ms: number): boolean {
-  return now.steps > before.steps && now.activeMs - before.activeMs >= saturatedShare * ms;
+  const isActive = now.activeMs - before.activeMs >= saturatedShare * ms;
+  return isActive && (now.steps > before.steps || now.isBlocked === true);
 }
 
 /** Calls a function at intervals, as long as the thread makes progress. It does not keep the process alive. */

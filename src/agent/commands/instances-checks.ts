@@ -11,7 +11,7 @@ import type { CommandContext } from './command-context.ts';
 import { reasonOf } from './with-agent.ts';
 
 interface CheckResult extends CheckOutput {
-  /** The latest changes of its status, the newest first. Absent if they are unknown. */
+  /** The latest changes of its status, the newest first, and then the status before them. Absent if they are unknown. */
   readonly changes: readonly { readonly status: CheckStatus; readonly at: number }[] | undefined;
 }
 

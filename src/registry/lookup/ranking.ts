@@ -4,7 +4,15 @@ import { BoundedMap } from '../../model/bounded-map.ts';
 import type { ServiceInstance } from '../api.ts';
 import { perList } from './per-list.ts';
 import type { ResolveRequest } from './resolve-request.ts';
-import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
+import {
+  blockedAmong,
+  healthRank,
+  healthRankForKey,
+  isFit,
+  isMeant,
+  mayFillUp,
+  selected,
+} from './selection.ts';
 import type { Selection } from './selection.ts';
 import type { Where } from '../../model/where.ts';
 
@@ -70,22 +78,18 @@ function rank<T extends ServiceInstance<unknown>>(
   rate: typeof healthRank,
 ): Ranking<T> {
   const fit: T[][] = [];
-  const unfit: T[] = [];
-  let [fitCount, hasLive] = [0, false];
-  for (const instance of instances) {
-    if (!isFit(instance, selection)) unfit.push(instance);
-    else if (isMeant(instance, selection)) {
-      (fit[rate(instance)] ??= []).push(instance);
-      fitCount += 1;
-      hasLive ||= instance.nodeStatus !== 'failed';
-    }
-  }
+  const matching = selected(instances, selection);
+  const { withheld } = blockedAmong(matching, selection);
+  const offered = matching.filter((instance) => !withheld.has(instance));
+  for (const instance of offered) (fit[rate(instance)] ??= []).push(instance);
+  const hasLive = offered.some(({ nodeStatus }) => nodeStatus !== 'failed');
+  const unfit = instances.filter((one) => withheld.has(one) || !isFit(one, selection));
   let others: Levels<T> | undefined;
   const meant = (): T[] => unfit.filter((instance) => isMeant(instance, selection));
   // A level without instances is a hole in the array. `flat(0)` removes the holes.
   return {
     fit: fit.flat(0),
-    fitCount,
+    fitCount: offered.length,
     others: () => (others ??= fillingUp(meant(), hasLive, rate)),
   };
 }

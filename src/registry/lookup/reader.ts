@@ -90,6 +90,7 @@ export class Reader {
       clock,
       settleMs,
       revision: () => view.index.revision,
+      selection,
       read: () => selected(target.read(), selection),
       find: (instance) => this.#find(target, selection, instance),
     });

@@ -1,6 +1,7 @@
 /** The filters and the reliability rating for instances. Both are applied before a strategy orders the instances. */
 
 import { nameKey } from '../../model/service.ts';
+import { hasBlockedRemark } from '../../model/timeout-remark.ts';
 import type { ResolveOptions, ServiceInstance } from '../api.ts';
 import { accepts, parseWhere } from '../../model/where.ts';
 import type { Where } from '../../model/where.ts';
@@ -32,12 +33,25 @@ export function selectionOf({
   };
 }
 
-/** Returns the instances that match the filters and the option `healthy`, in their original order. */
+/** Returns the instances that match the filters and the option `healthy`, in their order. See {@link blockedAmong}. */
 export function selected<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,
 ): readonly T[] {
   return instances.filter((instance) => isFit(instance, selection) && isMeant(instance, selection));
+}
+
+/**
+ * Selected instances with a blocked event loop are withheld while another one is healthy. Their owners are blocked, so
+ * readers decide. A lone one that has no other check is withheld too, because that is all its check is for.
+ */
+export function blockedAmong<T extends ServiceInstance<unknown>>(
+  all: readonly T[],
+  { healthy }: Selection,
+): { blocked: readonly T[]; withheld: ReadonlySet<T> } {
+  const blocked = healthy === true ? all.filter(({ status }) => status === 'critical') : [];
+  const isLone = all.length === 1 && all[0]?.checks.length === 1;
+  return { blocked, withheld: new Set(isLone || blocked.length < all.length ? blocked : []) };
 }
 
 /**
@@ -62,7 +76,7 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
     case false:
       return true;
     case true:
-      return isHealthy(instance);
+      return isHealthy(instance) || isOnlyBlocked(instance);
     case 'passing':
       return isHealthy(instance) && instance.status === 'passing';
     default:
@@ -77,6 +91,13 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
+}
+
+function isOnlyBlocked(instance: ServiceInstance<unknown>): boolean {
+  const { mode, nodeStatus, nodeHealth, checks } = instance;
+  if (mode !== 'serving' || nodeStatus === 'failed' || nodeHealth === 'critical') return false;
+  const critical = checks.filter(({ status }) => status === 'critical');
+  return critical.length > 0 && critical.every(hasBlockedRemark);
 }
 
 /** Whether a look-up may return this unhealthy instance in order to reach `minHealthy`. */

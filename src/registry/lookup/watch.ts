@@ -6,12 +6,12 @@ import type { ChangeSet, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
 import type { InstanceChange } from '../view/service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
-import type { Difference, FindInstance } from './watched-instances.ts';
+import type { Difference, InstanceSource } from './watched-instances.ts';
 
 /** Maximum time for which a watch delays a change while more changes keep arriving, as a multiple of `settleMs`. */
 export const settleTimesMax = 10;
 
-export interface WatchSource<Meta> {
+export interface WatchSource<Meta> extends InstanceSource<Meta> {
   readonly service: string;
   /** Emits the changes of the service. The watch ends when this stream completes. */
   readonly changed$: Observable<readonly InstanceChange[]>;
@@ -19,16 +19,12 @@ export interface WatchSource<Meta> {
   /** How long to wait for further changes before emitting. With 0, each change is emitted at once. */
   readonly settleMs: number;
   revision(): number;
-  /** Returns all instances that currently match the watch's filters, ordered by node and id. */
-  read(): readonly ServiceInstance<Meta>[];
-  readonly find: FindInstance<Meta>;
 }
 
 export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Meta>> {
   const { service, changed$, clock, settleMs } = source;
   return new Observable((subscriber) => {
-    const present = source.read();
-    const watched = new WatchedInstances(present, source.find);
+    const watched = new WatchedInstances(source);
     let cancel = (): void => undefined;
     let burstBegan: number | undefined;
     const emit = (difference: Difference<Meta>): void => {
@@ -60,7 +56,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
         else settle();
       }),
     );
-    emit({ added: present, removed: [], changed: [], previous: [] });
+    emit({ added: watched.list(), removed: [], changed: [], previous: [] });
     // Handle the completion of `changed$` only after the first `emit`. If the registry has stopped, `changed$`
     // completes immediately, but the subscriber must still get the instances once.
     subscriber.add(

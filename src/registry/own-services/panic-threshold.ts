@@ -8,12 +8,16 @@
  */
 
 import { nodeRecordService } from '../../model/service.ts';
+import { hasTimeoutRemark } from '../../model/timeout-remark.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { RegistryView } from '../registry-parts.ts';
 import type { Registrations } from './registrations.ts';
 
 /** The instances of a service that matter here. Every server keeps them, so a change must not read the whole service. */
-type Groups = Readonly<Record<'own' | 'serving' | 'healthy', Set<ServiceInstance>>>;
+type Groups = Readonly<Record<'own' | 'serving' | 'healthy', Set<ServiceInstance>>> & {
+  /** Whether the last healthy instance was lost by a timeout. It is critical if the others timed out at that moment. */
+  isOverload?: boolean;
+};
 
 export function followPanicThreshold(
   self: string,
@@ -40,14 +44,17 @@ export function followPanicThreshold(
       }
       const { own, serving, healthy } = groups;
       for (const { before, now } of changes) {
+        if (before !== undefined && healthy.has(before))
+          groups.isOverload = now?.checks.some((check) => hasTimeoutRemark(check)) === true;
         if (before !== undefined) for (const group of [own, serving, healthy]) group.delete(before);
         if (now !== undefined) add(groups, now);
       }
       if (own.size === 0) followed.delete(service);
       for (const instance of own) {
         const others = healthy.size - Number(healthy.has(instance));
+        const mayServe = instance.status !== 'critical' || groups.isOverload === true;
         // Without a second instance that takes requests, nothing tells overload from a hang.
-        registrations.setNeeded(instance.id, serving.size > 1 && others === 0);
+        registrations.setNeeded(instance.id, serving.size > 1 && others === 0 && mayServe);
       }
     }
   });

@@ -248,7 +248,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
     ...later,
     ...(state.isLongGone === true && { isLongGone: true }),
-    ...(checks.some(hasTimeoutRemark) && { isTimedOut: true }),
+    ...(checks.some((check) => hasTimeoutRemark(check, 'warning')) && { isTimedOut: true }),
   });
 }
 

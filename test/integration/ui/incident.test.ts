@@ -51,6 +51,7 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
     await local.register('web', { id: 'old', port: 81, mode: 'draining' });
     const [, remote] = await start('web-2');
     const flapping = await remote.register('web', { port: 80, checks: [{ name: 'db', ...ttl }] });
+    await flapping.report('db', 'passing');
     for (let at = 0; at < 7; at += 1) {
       await flapping.report('db', at % 2 === 0 ? 'critical' : 'passing', 'no connection to db-1');
     }
@@ -72,6 +73,7 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
       taggedAddresses: { wan: { address: reason, port: 443 } },
       checks: [{ name: word, ...ttl }],
     });
+    await long.report(word, 'passing');
     await long.report(word, 'critical', reason);
     await (wordy as unknown as ServiceRegistry).own.maintenance(true, reason);
   });
@@ -111,7 +113,8 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
         const aged = (await textOf(page)).match(/\w+(?=\s+for \d+ (?:s|min))/g);
         expect(aged).toEqual(['failed', 'critical', 'maintenance', 'draining']);
       });
-      await expectSeen(page, 'no connection to db-1', 'changed 7 times in 10 min');
+      await expectSeen(page, 'no connection to db-1', 'changed 7 times in ');
+      expect(await textOf(page)).toMatch(/changed 7 times in (?:\d+ s|\d min)/);
       const changes = await page.$$eval('.changes li', (all) => all.map((one) => one.textContent));
       expect(changes.join()).toMatch(
         /^(?:.*?:\d\d ■ critical,.*?:\d\d ● passing,){2}[^,]*critical$/,

@@ -252,7 +252,7 @@ describe('the outputs of an instance', () => {
     const history = {
       status: 'critical',
       ageMs: 1000,
-      changes: [[{ status: 'warning', ageMs: 300 }], []],
+      changes: [[{ status: 'warning', ageMs: 300 }], [{ status: 'critical', ageMs: 1_000 }]],
     };
     expect(reply).toEqual({ ok: true, outputs: expected, history });
     const encoded = stage.registrar.outputs('api-1');

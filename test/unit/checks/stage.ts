@@ -70,6 +70,8 @@ export class Stage {
   /** What the engine answers. */
   answers: (id: string) => Promise<CommandResult> = () => Promise.resolve(put);
   hrtimeNs = 0n;
+  /** The record that the engine was given last. */
+  record: ServiceRecord | undefined;
   readonly registrar: Registrar;
 
   constructor(more: Pick<RegistrarOptions, 'descriptorsMax'> = {}) {
@@ -77,8 +79,10 @@ export class Stage {
       descriptorsMax: Infinity,
       ...more,
       put: (services, awaitSpread) => {
-        for (const { id, body } of services)
+        for (const { id, body } of services) {
           this.puts.push({ text: textOf(id, body), awaitSpread });
+          this.record = body === null ? undefined : decodeServiceRecord(id, body);
+        }
         return this.answers(services[0]?.id ?? '');
       },
       runCheck: (run) => this.asked.push(run),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 
 import { nodeRecordId } from '../../../src/model/service.ts';
 import type { CheckStatus, ServiceMode } from '../../../src/model/service.ts';
-import { troubleAgeMs } from '../../../src/model/status-history.ts';
+import { changesText, troubleAgeMs } from '../../../src/model/status-history.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { refused, registration, Stage, tcp } from './stage.ts';
 
@@ -46,7 +46,7 @@ it('counts from the change of a status, through repeated results, maintenance an
     status: 'critical',
     ageMs: 4_000,
     changes: [
-      [],
+      [{ status: 'passing', ageMs: 0 }],
       [
         { status: 'critical', ageMs: 4_000 },
         { status: 'warning', ageMs: 5_000 },
@@ -84,7 +84,28 @@ it('gives a passing instance no age of a trouble', async () => {
   expect(troubleAgeMs('passing', owner.history)).toBeUndefined();
 });
 
-it('keeps the latest 32 changes of a check', async () => {
+it.each<[CheckStatus[], string]>([
+  [['critical'], ''],
+  [['passing'], ''],
+  [['passing', 'critical'], 'changed once in 2 s'],
+  [['critical', 'passing', 'passing', 'critical'], 'changed 2 times in 4 s'],
+])('counts the results %j from the first one, as “%s”', async (results, text) => {
+  const owner = new Owner();
+  await owner.register([{ ...ttl, initialStatus: 'critical' }]);
+  for (const status of results) await owner.report(status);
+  expect(changesText(owner.history?.changes[0]?.map(({ ageMs }) => ageMs) ?? [])).toBe(text);
+});
+
+it('keeps the changes of a check through the first result of its replacement', async () => {
+  const owner = new Owner();
+  await owner.register([ttl]);
+  for (const status of ['passing', 'warning'] as const) await owner.report(status);
+  await owner.register([{ ...ttl, notes: 'changed' }]);
+  await owner.report('critical');
+  expect(owner.history?.changes[0]).toHaveLength(3);
+});
+
+it('keeps the latest 32 statuses of a check', async () => {
   const owner = new Owner();
   await owner.register([ttl]);
   for (let at = 0; at < 50; at += 1) await owner.report(at % 2 === 0 ? 'critical' : 'passing');

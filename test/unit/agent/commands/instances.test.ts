@@ -174,11 +174,12 @@ it('gives the times in JSON by its own clock, and null for an unknown one', asyn
 });
 
 it.each([
-  [0, ''],
-  [1, ', changed once in 10 min'],
-  [32, ', changed at least 32 times in 10 min'],
-])('describes %i recent changes as “%s”', async (count, text) => {
-  const cli = await incident({}, Array<number>(count).fill(1_000));
+  [0, 40_000, ''],
+  [1, 900_000, ', changed once in 10 min'],
+  [3, 40_000, ', changed 3 times in 40 s'],
+  [31, 90_000, ', changed 31 times in 1 min 30 s'],
+])('describes %i recent changes in a history of %i ms as “%s”', async (count, knownMs, text) => {
+  const cli = await incident({}, [...Array<number>(count).fill(1_000), knownMs]);
   expect((await cli.run('instances web')).out).toContain(`ago)${text} (critical for`);
 });
 

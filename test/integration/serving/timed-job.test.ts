@@ -1,0 +1,59 @@
+/** A job that blocks all servers of a service at once delays calls by name, as it does calls by address. */
+// @module-tag long
+
+import { Resolver } from 'node:dns/promises';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { formatAddress, profiles } from 'folkmoot';
+import { serveDns } from 'folkmoot/dns';
+import { createRegistry } from 'folkmoot/registry';
+import { registryDispatcher } from 'folkmoot/undici';
+import { request } from 'undici';
+import { afterAll, expect, it } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { Crew } from '../../support/crew.ts';
+import { folderUntil } from '../../support/temporary-folder.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { at, embed } from '../node/embedded.ts';
+
+const program = fileURLToPath(new URL('timed-job-program.mjs', import.meta.url));
+const doneFile = join(folderUntil(afterAll), 'done');
+
+it('a blocked server leaves the list, but all are offered while all are blocked', async () => {
+  await using crew = new Crew();
+  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  const registry = await createRegistry(caller);
+  const dns = crew.add(await serveDns(caller, { listen: '127.0.0.1:0' }));
+  const resolver = new Resolver();
+  resolver.setServers([formatAddress(dns.address)]);
+  const dispatcher = registryDispatcher(registry);
+  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  for (const name of ['a', 'b']) {
+    const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false };
+    const args = [program, JSON.stringify({ options, doneFile })];
+    crew.add(new Child({ command: process.execPath, args }));
+  }
+  const send = (url: string) =>
+    request(url, { dispatcher }).then(({ body }) => body.text(), String);
+  const listed = () => registry.resolve('web', { healthy: false });
+  await waitFor(() => listed().filter(({ status }) => status === 'passing').length === 2);
+  const [first, second] = listed();
+
+  const calls = [send(`http://127.0.0.1:${first?.port}/job`)];
+  await waitFor(
+    () =>
+      registry
+        .resolve('web')
+        .map(({ node }) => node)
+        .join() === second?.node,
+  );
+  calls.push(send(`http://127.0.0.1:${second?.port}/job`));
+  await waitFor(() => listed().every(({ status }) => status === 'critical'));
+  calls.push(send('http://web.service.folkmoot/'));
+  expect(await resolver.resolveSrv('web.service.folkmoot')).toHaveLength(2);
+  await writeFile(doneFile, '');
+  expect(await Promise.all(calls)).toEqual(['ok', 'ok', 'ok']);
+});
