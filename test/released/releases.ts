@@ -118,8 +118,14 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.10.0',
     leftOut: {
-      // The hash covers a run in which rumours start a roll call.
-      assertsWrongResult: ['has the hash that was recorded'],
+      assertsWrongResult: [
+        // The hash covers a run in which rumours start a roll call.
+        'has the hash that was recorded',
+        // These count a check's first result as a change, or expect "in 10 min" of a node that is seconds old.
+        'shows how long each troubled instance has been out',
+        'wraps the long texts of the view long-service',
+        'wraps the long texts of the view service',
+      ],
       // It counts the connections that a list of slow members saved. Starved members fail less often without that list.
       conflictsWithRelease: [
         'members that keep pausing are not probed by every node again and again',
