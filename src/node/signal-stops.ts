@@ -18,7 +18,6 @@ const key = Symbol.for('folkmoot.signalStops');
 export class SignalStops {
   readonly #stops = new Set<SignalStop>();
   #stopListening: (() => void) | undefined;
-  #isSignalled = false;
   #onUncaught: ((error: unknown) => void) | undefined;
   #catching = 0;
 
@@ -30,11 +29,10 @@ export class SignalStops {
     this.#stops.add(stop);
     for (const one of this.#stops) one.tidy();
     // Listen anew, because the host may have removed all listeners since the last call.
-    // After a signal, the listeners must stay: they recognise its echo.
-    if (this.#isSignalled) return;
     const stopEarlier = this.#stopListening;
     this.#stopListening = processSignals().listen((signal, isShared = false) => {
-      this.#isSignalled = true;
+      // These listeners must stay, to recognise the echo. So later calls get their own.
+      Reflect.deleteProperty(process, key);
       for (const one of Array.from(this.#stops)) one.onSignal(signal, isShared);
     });
     stopEarlier?.();
@@ -53,8 +51,6 @@ export class SignalStops {
 
   delete(stop: SignalStop): void {
     this.#stops.delete(stop);
-    if (this.#stops.size > 0) return;
-    this.#stopListening?.();
-    this.#isSignalled = false;
+    if (this.#stops.size === 0) this.#stopListening?.();
   }
 }

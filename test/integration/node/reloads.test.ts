@@ -82,6 +82,30 @@ it('twelve stops share one listener for uncaught errors, until the last has ende
   expect(output).toBe('1\n1\n0');
 });
 
+it('stopOnSignals listens again after a signal, if the program has removed all listeners', () => {
+  const output = run(`
+    for (const round of [1, 2, 3]) {
+      await new Promise((cleanUp) => {
+        stopOnSignals({ stop: async () => console.log(round) }, { exit: false, cleanUp });
+        terminate();
+      });
+      process.removeAllListeners('SIGTERM').removeAllListeners('SIGINT');
+    }
+    process.exit();`);
+  expect(output).toBe('1\n2\n3');
+});
+
+it('a call of stopOnSignals after a signal does not take its echo for a second signal', () => {
+  const output = run(`
+    stopOnSignals({ stop: async () => console.log('stopped') }, { exit: false });
+    // The echo comes at the same instant, however slow the machine is.
+    performance.now = () => 0;
+    process.emit('SIGTERM', 'SIGTERM');
+    stopOnSignals({ stop: async () => undefined }, { exit: false });
+    process.emit('SIGTERM', 'SIGTERM');`);
+  expect(output).toBe('stopped');
+});
+
 it('SIGTERM still closes the server of a node that was shut down', () => {
   const output = run(`
     const server = createServer().listen(0, '127.0.0.1').on('close', () => console.log('closed'));
