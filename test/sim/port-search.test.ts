@@ -126,6 +126,15 @@ describe('a search for a free port', () => {
       }),
   );
 
+  it('gives a failed attempt the instance of the one that listens, until that stops', () =>
+    play(async (registry) => {
+      const { first, last } = await search(registry, 2);
+      const registration = await first.registered;
+      expect(registration.instance).toMatchObject({ id: 'web-1002', port: 1_002 });
+      await last.stop();
+      expect(registration.instance).toBeUndefined();
+    }));
+
   it('keeps the live service as it is, whatever the program does with a failed attempt', () =>
     play(async (registry) => {
       const { server, first } = await search(registry, 2);

@@ -259,8 +259,8 @@ export class ServedService implements Served, RunningServer {
     // Listeners that abort each other directly would overflow the stack after thousands of attempts.
     signal.addEventListener('abort', () => queueMicrotask(() => this.#closing.abort()));
     try {
-      await Promise.all([registered, this.#stopping]);
-      this.#registration = unlistedRegistration(this.name, this.id);
+      const [live] = await Promise.all([registered, this.#stopping]);
+      this.#registration = unlistedRegistration(this.name, this.id, live);
       this.#registered.resolve(this.#registration);
     } catch (error) {
       this.#registered.reject(error);

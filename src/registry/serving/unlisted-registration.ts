@@ -2,12 +2,14 @@ import type { Registration } from '../api.ts';
 
 const ignore = (): Promise<void> => Promise.resolve();
 
-/** Stands for a failed attempt to listen. A program may still report on it or remove it, which must not hit the live service. */
-export function unlistedRegistration(service: string, id: string): Registration {
+/** Stands for a failed attempt to listen, replaced `by` a live service. Reports on it, or its removal, must not hit that one. */
+export function unlistedRegistration(service: string, id: string, by: Registration): Registration {
   return {
     service,
     id,
-    instance: undefined,
+    get instance() {
+      return by.instance;
+    },
     update: ignore,
     maintenance: ignore,
     drain: ignore,
