@@ -1,4 +1,4 @@
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, readFileSync } from 'node:fs';
 import { delimiter, dirname, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
@@ -103,6 +103,17 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   },
 });
 
+const sim: Limits = { timeoutMs: 900_000, isolate: false, execArgv: [...simulating, ...pausing] };
+
+/** Repeats the simulations that use undici with another major version. An alias cannot reach the compiled modules. */
+function simWith(undici: string) {
+  const { test } = project(`sim-${undici}`, sim);
+  const include = filesOf('sim').filter((path) =>
+    readFileSync(resolve(import.meta.dirname, path), 'utf8').includes('undici'),
+  );
+  return { resolve: { alias: { undici } }, test: { ...test, include } };
+}
+
 export default defineConfig({
   test: {
     // Cluster tests run whole clusters of processes: two cores carry two such files, and of each a few
@@ -125,11 +136,10 @@ export default defineConfig({
         isolate: false,
         execArgv: simulating,
       }),
-      project('sim', {
-        timeoutMs: 900_000,
-        isolate: false,
-        execArgv: [...simulating, ...pausing],
-      }),
+      project('sim', sim),
+      simWith('undici-6'),
+      // Undici 8 itself does not run on Node.js 20.
+      ...(process.version.startsWith('v20.') ? [] : [simWith('undici-8')]),
       project('unit-io', { timeoutMs: 60_000, setupFiles: properties }),
       project('property-io', { timeoutMs: 480_000, setupFiles: properties }),
       // A Node.js process takes half a second of CPU time to start. Too many at once miss their deadlines.

@@ -26,9 +26,11 @@ const isAll = isLong || process.argv.includes('--all');
 /** These projects need nothing but npm packages. */
 const selfContained = /^(?:unit|property|sim|released-sim)/;
 const ifAll = (...names) => (isAll ? names : []);
+/** Undici 8 itself does not run on Node.js 20. */
+const undicis = ['sim-undici-6', ...(process.version.startsWith('v20.') ? [] : ['sim-undici-8'])];
 /** The runs of Vitest, each with its projects. These share the workers, so that no core waits for a project's end. */
 const runs = {
-  cpu: ['unit', 'property', 'sim', ...ifAll('integration-cpu', 'interop-cpu')],
+  cpu: ['unit', 'property', 'sim', ...ifAll(...undicis, 'integration-cpu', 'interop-cpu')],
   io: ['property-io', 'integration'],
   // `unit-io` belongs to this run, so that `io` and `interop` end at about the same time.
   interop: ['interop', 'unit-io'],
@@ -61,7 +63,7 @@ const isInStage = (name) =>
   namedStages.some((stage) => stages[stage].some((run) => runs[run].includes(name)));
 const isOnlyProperties = named.join() === 'property';
 const isNamed = (name) =>
-  named.includes(name) || named.includes(name.replace(/-(?:io|cpu|heavy)$/, ''));
+  named.includes(name) || named.includes(name.replace(/-(?:io|cpu|heavy|undici-\d)$/, ''));
 const wanted = projects.filter((name) => isInStage(name) && (named.length === 0 || isNamed(name)));
 const wantedIn = (run) => runs[run].filter((name) => wanted.includes(name));
 const unknown = named.filter((name) => !projects.includes(name));

@@ -196,6 +196,15 @@ describe('HTTP between simulated servers', () => {
     }
   });
 
+  it('goes to the address in the URL, also if the header Host names another server', async () => {
+    const cluster = await startCluster({ nodes: 3 }, web);
+    const ask = async () => {
+      const options = { dispatcher: new UndiciAgent(), headers: { host: 'n3' } };
+      return (await request('http://10.0.0.2/', options)).body.text();
+    };
+    expect(await cluster.call('n1', ask)).toBe('n2');
+  });
+
   it('fails the test when servers share a dispatcher', async () => {
     const cluster = await startCluster({ nodes: 3 }, web);
     const dispatcher = new UndiciAgent({ connections: 1 });

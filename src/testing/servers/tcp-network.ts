@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress, parseIp, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';
 import type { Cluster } from '../cluster.ts';
@@ -44,6 +44,9 @@ export function isLoopbackHost(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(?:\.\d+){3}$/.test(host);
 }
 
+/** A URL turns a host name into lower case, and an IP address has several spellings. */
+const keyOf = (host: string): string => unmapIp(parseIp(host) ?? host.toLowerCase());
+
 export class TcpNetwork {
   readonly #cluster: Cluster;
   /** The machines by name and by IP address. */
@@ -64,8 +67,7 @@ export class TcpNetwork {
 
   /** Adds a machine, or its new address. An old address stays known, so that no connection to it becomes real. */
   add(machine: TcpMachine): void {
-    // A URL turns a host name into lower case.
-    this.#machines.set(machine.name.toLowerCase(), machine).set(machine.ip, machine);
+    this.#machines.set(keyOf(machine.name), machine).set(keyOf(machine.ip), machine);
   }
 
   /**
@@ -74,8 +76,9 @@ export class TcpNetwork {
    */
   find(from: TcpMachine, host: string, port: number): Destination | undefined {
     if (!isLoopbackHost(host)) {
-      const machine = this.#machines.get(host.toLowerCase());
-      return machine && { machine, address: { ip: isIP(host) === 0 ? machine.ip : host, port } };
+      const machine = this.#machines.get(keyOf(host));
+      const isCurrent = isIP(host) === 0 || keyOf(host) === keyOf(machine?.ip ?? '');
+      return machine && { machine, address: { ip: isCurrent ? machine.ip : host, port } };
     }
     const users = [...(this.#ports.get(port)?.keys() ?? [])];
     const machine = users.includes(from) ? from : users[0];

@@ -7,7 +7,6 @@ import { Socket as UdpSocket } from 'node:dgram';
 import http from 'node:http';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { Server, Socket } from 'node:net';
-import { join, sep } from 'node:path';
 import type * as Crypto from 'node:crypto';
 import type * as Dns from 'node:dns/promises';
 import type * as Timers from 'node:timers';
@@ -38,7 +37,8 @@ import { virtualTimersPromises } from './virtual-timers-promises.ts';
 /** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
 const require = createRequire(import.meta.url);
 
-const undiciTimersPath = join(sep, 'undici', 'lib', 'util', 'timers.js');
+/** Also matches a copy that is installed under an alias, such as `undici-8`. */
+const undiciTimersPath = /[\\/]undici[^\\/]*[\\/]lib[\\/]util[\\/]timers\.js$/;
 
 const globals = new ReplacedProperties();
 
@@ -150,7 +150,7 @@ function replaceSockets(): void {
 /** Finds undici among the loaded modules, because a program can have no copy of that package, or several. */
 function findUndiciTimers(): readonly UndiciTimers[] {
   return Object.keys(require.cache)
-    .filter((path) => path.endsWith(undiciTimersPath))
+    .filter((path) => undiciTimersPath.test(path))
     .map((path) => require.cache[path]?.exports as UndiciTimers);
 }
 

@@ -1,13 +1,16 @@
 /** `listen` and `connect` of `node:net` for simulated processes. All other code gets the original methods. */
 
-import { isIPv6, Socket } from 'node:net';
-import type { AddressInfo, Server } from 'node:net';
+import dns from 'node:dns';
+import { isIP, isIPv6, Socket } from 'node:net';
+import type { AddressInfo, LookupFunction, Server, TcpNetConnectOpts } from 'node:net';
 import { clearInterval } from 'node:timers';
 
+import { Deferred } from '../../model/deferred.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import type { TcpEnd } from './tcp-end.ts';
 import { isLoopbackHost } from './tcp-network.ts';
+import type { Destination } from './tcp-network.ts';
 import { currentProcess } from './virtual-process.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 import { virtualSocket } from './virtual-socket.ts';
@@ -29,6 +32,7 @@ interface ServerFields {
 }
 
 interface Endpoint {
+  readonly options: Record<string, unknown>;
   readonly host: string | undefined;
   readonly port: number;
   readonly signal: AbortSignal | undefined;
@@ -41,20 +45,41 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
     const tcp = process?.world.tcp;
     // `net.connect` passes its arguments in one array.
     const endpoint = tcp && endpointOf(Array.isArray(args[0]) ? args[0] : args);
-    const to =
-      endpoint && tcp.network.find(tcp.machine, endpoint.host ?? 'localhost', endpoint.port);
-    if (!process || !tcp || !endpoint || !to) return Reflect.apply(before, this, args) as Socket;
-    if ('encrypted' in this) {
-      const text = `Simulated servers cannot use TLS. Connect to ${to.machine.name} without it.`;
-      throw new FolkmootError('ERR_OPTION', text, { option: 'tls' });
+    if (!process || !tcp || !endpoint) return Reflect.apply(before, this, args) as Socket;
+    const { host = 'localhost', port, options, callback } = endpoint;
+    const { lookup: own, family, hints } = options as Partial<TcpNetConnectOpts>;
+    const simulate = (to: Destination): Socket => {
+      if ('encrypted' in this) throw tlsError(to);
+      const end = tcp.network.connect(tcp.machine, process, to);
+      virtualSocket(this, end, { process, isConnecting: true });
+      return this;
+    };
+    if (callback !== undefined) this.once('connect', callback);
+    // A server's name holds unless `lookup` answers at once. A slower one may ask the real DNS, which lacks that name.
+    let to = tcp.network.find(tcp.machine, host, port);
+    const answered = new Deferred<[NodeJS.ErrnoException | null, dns.LookupAddress[]]>();
+    if (isIP(host) === 0 && (own || !to)) {
+      (own ?? dns.lookup)(host, { family, hints, all: true }, (error, found = [], kind = 0) => {
+        const all = error ? [] : Array.isArray(found) ? found : [{ address: found, family: kind }];
+        to = all.map(({ address }) => tcp.network.find(tcp.machine, address, port)).find(Boolean);
+        answered.resolve([error, all]);
+      });
     }
-    if (endpoint.callback !== undefined) this.once('connect', endpoint.callback);
-    virtualSocket(this, tcp.network.connect(tcp.machine, process, to), {
-      process,
-      isConnecting: true,
-    });
-    return this;
+    if (to) return simulate(to);
+    // Node.js waits for the answer. It is never told a simulated address, so it cannot dial one.
+    const lookup: LookupFunction = (_host, how, answer) =>
+      void answered.promise.then(([error, all]) => {
+        if (to && 'encrypted' in this) answer(tlsError(to), []);
+        else if (to) process.tick(() => this.connecting && simulate(to as Destination));
+        else answer(error, how.all ? all : (all[0]?.address as string), all[0]?.family);
+      });
+    return Reflect.apply(before, this, [{ ...options, host, lookup }]) as Socket;
   };
+}
+
+function tlsError({ machine }: Destination): Error {
+  const text = `Simulated servers cannot use TLS. Connect to ${machine.name} without it.`;
+  return new FolkmootError('ERR_OPTION', text, { option: 'tls' });
 }
 
 export function virtualListen(before: Server['listen']): Method<Server> {
@@ -87,6 +112,7 @@ function endpointOf(args: readonly unknown[]): Endpoint | undefined {
   if (port < 0 || port > 65_535) return undefined;
   const { host, signal } = options;
   return {
+    options,
     port,
     host: typeof host === 'string' && host !== '' ? host : undefined,
     signal: signal instanceof AbortSignal ? signal : undefined,
