@@ -89,7 +89,7 @@ it("only a lookup that answers at once can redirect a server's name", async () =
   expect(await via(later(failing))).toBe('n3 hello');
 });
 
-it('the error of a lookup reaches the socket, and so does the refusal of TLS', async () => {
+it('the error of a lookup reaches the socket, and TLS is refused after a lookup too', async () => {
   const cluster = await start();
   const failed = cluster.call('n1', () => ask({ lookup: later(failing) }));
   await expect(failed).rejects.toThrow('no such name');

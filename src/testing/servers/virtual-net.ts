@@ -49,7 +49,10 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
     const { host = 'localhost', port, options, callback } = endpoint;
     const { lookup: own, family, hints } = options as Partial<TcpNetConnectOpts>;
     const simulate = (to: Destination): Socket => {
-      if ('encrypted' in this) throw tlsError(to);
+      if ('encrypted' in this) {
+        const text = `Simulated servers cannot use TLS. Connect to ${to.machine.name} without it.`;
+        throw new FolkmootError('ERR_OPTION', text, { option: 'tls' });
+      }
       const end = tcp.network.connect(tcp.machine, process, to);
       virtualSocket(this, end, { process, isConnecting: true });
       return this;
@@ -69,17 +72,11 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
     // Node.js waits for the answer. It is never told a simulated address, so it cannot dial one.
     const lookup: LookupFunction = (_host, how, answer) =>
       void answered.promise.then(([error, all]) => {
-        if (to && 'encrypted' in this) answer(tlsError(to), []);
-        else if (to) process.tick(() => this.connecting && simulate(to as Destination));
+        if (to) process.tick(() => this.connecting && simulate(to as Destination));
         else answer(error, how.all ? all : (all[0]?.address as string), all[0]?.family);
       });
     return Reflect.apply(before, this, [{ ...options, host, lookup }]) as Socket;
   };
-}
-
-function tlsError({ machine }: Destination): Error {
-  const text = `Simulated servers cannot use TLS. Connect to ${machine.name} without it.`;
-  return new FolkmootError('ERR_OPTION', text, { option: 'tls' });
 }
 
 export function virtualListen(before: Server['listen']): Method<Server> {
