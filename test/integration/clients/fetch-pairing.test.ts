@@ -10,7 +10,11 @@ import { expect, it } from 'vitest';
 const program = fileURLToPath(new URL('fetch-pairing.mjs', import.meta.url));
 
 /** Undici 8 itself does not run on Node.js 20. */
-const packages = process.version.startsWith('v20.') ? ['undici'] : ['undici', 'undici-8'];
+const packages = [
+  'undici-6',
+  'undici',
+  ...(process.version.startsWith('v20.') ? [] : ['undici-8']),
+];
 
 it.each(packages)('fetch reaches services and other hosts through %s', async (name) => {
   const { stdout } = await promisify(execFile)(process.execPath, [program, name], {
