@@ -2,13 +2,20 @@ import type { Registration } from '../api.ts';
 
 const ignore = (): Promise<void> => Promise.resolve();
 
-/** Stands for a failed attempt to listen, replaced `by` a live service. Reports on it, or its removal, must not hit that one. */
-export function unlistedRegistration(service: string, id: string, by: Registration): Registration {
+/**
+ * Stands for a failed attempt to listen, and shows the instance of the service that replaced it. A program may still
+ * report on the attempt or remove it, which must not hit the live service.
+ */
+export function unlistedRegistration(
+  service: string,
+  id: string,
+  live: Registration,
+): Registration {
   return {
     service,
     id,
     get instance() {
-      return by.instance;
+      return live.instance;
     },
     update: ignore,
     maintenance: ignore,
