@@ -4,6 +4,9 @@
  * name from the network therefore keeps its exact bytes.
  */
 
+// Jest's jsdom has no global of this name.
+import { TextEncoder } from 'node:util';
+
 const escapeFirst = 0xdc80;
 const escapeLast = 0xdcff;
 const replacement = 0xfffd;

@@ -15,18 +15,22 @@ function filesOf(entry: string, imports: RegExp): string[] {
     for (const [, path = ''] of readFileSync(file, 'utf8').matchAll(imports))
       files.add(join(dirname(file), path));
   }
-  return Array.from(files, (file) => basename(file)).toSorted();
+  return [...files];
 }
 
-it('importing the main entry loads four files of the package', () => {
-  const files = ['common.js', 'index.js', 'model.js', 'node.js'];
-  expect(filesOf('folkmoot', staticImports)).toEqual(files);
+it('folkmoot/metrics loads neither XState nor a module for files', () => {
+  const texts = filesOf('folkmoot/metrics', staticImports).map((file) =>
+    readFileSync(file, 'utf8'),
+  );
+  expect(texts.join('').match(/ from "(?:#xstate|node:fs)"/g)).toBeNull();
 });
 
 it('only the bundle of a program that creates a node contains the worker thread', () => {
   const others = ['consul', 'etcd', 'zookeeper', 'observer', 'rpc', 'http', 'grpc'];
   const entries = ['folkmoot', ...others.map((name) => `folkmoot/${name}`)];
-  const withThread = entries.filter((entry) => filesOf(entry, allImports).includes('one-file.js'));
+  const withThread = entries.filter((entry) =>
+    filesOf(entry, allImports).some((file) => basename(file) === 'one-file.js'),
+  );
   expect(withThread).toEqual(['folkmoot']);
 });
 

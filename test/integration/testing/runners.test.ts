@@ -53,6 +53,9 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
       'jest.useFakeTimers()',
       'jest.useRealTimers()',
     );
+  const loading = (subpaths: string): string =>
+    `test.each('${subpaths}'.split(' '))('%s', (name) => void require('folkmoot/' + name));`;
+  const recipe = JSON.parse(blockWith(page, 'transformIgnorePatterns')) as object;
   let project: HostProject;
   const jest = (config: object, env?: NodeJS.ProcessEnv): string => {
     const all = { ...config, testTimeout: 60_000, cacheDirectory: project.path('cache') };
@@ -72,11 +75,17 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
         'esm/package.json': asModules['package.json'],
         'esm/checks.js': checks,
         'esm/a.test.js': file,
+        'mock/a.test.js': `jest.mock('fs', () => ({ readFileSync: jest.fn() }));
+          ${loading('consul dns etcd fastify http machines metrics net observer registry rpc zookeeper')}`,
+        'jsdom/a.test.js': loading(
+          'consul consul-http dns etcd fastify http machines metrics net zookeeper',
+        ),
       },
       [],
     );
     project.install([
       'jest@30',
+      'jest-environment-jsdom@30',
       'ts-jest@29',
       'typescript@5',
       '@swc/core@1',
@@ -87,12 +96,20 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
   afterAll(() => project[Symbol.dispose](), 600_000);
 
   it('passes the checks and the guide in a CommonJS project like that of NestJS', () => {
-    const recipe = JSON.parse(blockWith(page, 'transformIgnorePatterns')) as object;
     expect(jest({ rootDir: 'cjs', ...recipe })).toContain('5 passed, 5 total');
   });
 
   it('passes them as ES modules', () => {
     const env = { NODE_OPTIONS: '--experimental-vm-modules' };
     expect(jest({ rootDir: 'esm' }, env)).toContain('5 passed, 5 total');
+  });
+
+  it('loads subpaths beside a mock of fs', () => {
+    expect(jest({ rootDir: 'mock', ...recipe })).toContain('12 passed, 12 total');
+  });
+
+  it('loads subpaths under jsdom', () => {
+    const config = { rootDir: 'jsdom', testEnvironment: 'jsdom', ...recipe };
+    expect(jest(config)).toContain('10 passed, 10 total');
   });
 });
