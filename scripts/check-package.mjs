@@ -1,7 +1,7 @@
 /**
  * `npm run package`: packs the package, checks its files, installs it in an empty folder, and runs the programs of
  * `packaging/consumer` there: without the optional peers, with several versions of them, with the oldest RxJS and
- * XState, and bundled.
+ * XState, and bundled. `--newest` takes today's newest bundlers and peers, and the newest dependencies in their ranges.
  */
 
 import {
@@ -17,9 +17,9 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
-import { rolldown } from 'rolldown';
 import { ensureBuilt } from './packages.mjs';
 import { capture, root } from './run.mjs';
 
@@ -75,7 +75,32 @@ const versions = {
   },
 };
 const nodeTypes = { oldest: '20.19.0', newest: '26.6.12' };
+/** The versions of docs/operations/PACKAGING.md. `bundle.mjs` has the settings. */
+const bundlers = {
+  esbuild: { packages: ['esbuild@0.28.2'], files: ['cluster.mjs', 'cluster.cjs'] },
+  rolldown: {
+    packages: ['rolldown@1.2.19'],
+    files: ['cluster.mjs', 'cluster.cjs', 'warning.mjs'],
+  },
+  rollup: {
+    packages: [
+      'rollup@5.2.1',
+      '@rollup/plugin-node-resolve@16.1.0',
+      '@rollup/plugin-commonjs@29.1.2',
+      '@rollup/plugin-json@6.2.0',
+    ],
+    files: ['cluster.mjs', 'cluster.cjs'],
+    needsNode: 22,
+  },
+  vite: { packages: ['vite@8.4.6'], files: ['cluster.mjs'] },
+  webpack: { packages: ['webpack@5.114.5'], files: ['cluster.mjs', 'cluster.cjs'] },
+};
 const verbTimeoutMs = 30_000;
+
+const { newest: isNewest } = parseArgs({ options: { newest: { type: 'boolean' } } }).values;
+/** npm's cache may not know of the newest versions. */
+const cacheFlag = isNewest ? '--prefer-online' : '--prefer-offline';
+const nodeMajor = parseInt(process.versions.node, 10);
 
 const home = mkdtempSync(join(place(), 'folkmoot-package-'));
 try {
@@ -92,7 +117,7 @@ try {
   run('cluster.mjs');
   run('require.cjs');
   run('warning.mjs');
-  await runBundled();
+  runBundled(packed);
   for (const name of peers) link(name);
   compile('tsconfig.peers.json');
   compile('tsconfig.peers-bundler.json');
@@ -198,7 +223,7 @@ async function lint({ archive }) {
 function install({ archive }) {
   cpSync(join(root, 'packaging', 'consumer'), home, { recursive: true });
   writeFileSync(join(home, 'package.json'), '{ "private": true, "type": "module" }\n');
-  const flags = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
+  const flags = [cacheFlag, '--no-audit', '--no-fund', '--loglevel=error'];
   // Yarn 1 refuses a dependency that needs a newer Node.js, so npm is made to do the same.
   must('npm', ['install', '--engine-strict', ...flags, archive], { cwd: home });
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
@@ -217,24 +242,35 @@ function install({ archive }) {
 
 /** Installs the package beside one version of each optional peer. npm would refuse a version outside a peer's range. */
 function tryVersions(age, { archive }) {
-  const folder = join(home, age);
-  cpSync(join(root, 'packaging', 'consumer'), folder, { recursive: true });
-  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n');
   const specs = peers.map((name) => `${name}@${versions[name][age]}`);
   if (age in nodeTypes) specs.push(`@types/node@${nodeTypes[age]}`);
-  const flags = ['--strict-peer-deps', '--ignore-scripts', '--prefer-offline', '--no-audit'];
-  must('npm', ['install', ...flags, ...specs, archive], { cwd: folder });
+  const folder = installBeside(age, age === 'newest' ? specs.map(newestIfAsked) : specs, archive);
   if (age in nodeTypes) compile(join(folder, 'tsconfig.peers.json'));
   for (const name of peers) {
     const { program, isOlderAccepted = false, newestNeedsNode = 0 } = versions[name];
     const path = join(folder, `${program}.mjs`);
     if (age === 'older' && !isOlderAccepted) demandRefusal(path, name);
-    else if (age === 'newest' && parseInt(process.versions.node, 10) < newestNeedsNode) {
+    else if (age === 'newest' && nodeMajor < newestNeedsNode) {
       console.log(
         `Skipped: ${name} ${versions[name].newest}, which needs Node.js ${newestNeedsNode}`,
       );
     } else run(path);
   }
+}
+
+/** Makes a further project with the package and these others, and returns its folder. */
+function installBeside(name, specs, archive) {
+  const folder = join(home, name);
+  cpSync(join(root, 'packaging', 'consumer'), folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n');
+  const flags = ['--strict-peer-deps', '--ignore-scripts', cacheFlag, '--no-audit'];
+  must('npm', ['install', ...flags, ...specs, archive], { cwd: folder });
+  if (isNewest) console.log(must('npm', ['ls'], { cwd: folder }));
+  return folder;
+}
+
+function newestIfAsked(spec) {
+  return isNewest ? spec.replace(/[^@]+$/, 'latest') : spec;
 }
 
 /** The program must fail with an error that it can catch, and that names the package. */
@@ -283,30 +319,28 @@ function tryOldest() {
   run('streams-and-machines.mjs');
 }
 
-/** Bundles a program into one file in several formats, and runs it in a folder without `node_modules`. */
-async function runBundled() {
+/** Bundles programs with each bundler, and runs them in a folder without `node_modules`. */
+function runBundled({ archive }) {
+  const usable = Object.entries(bundlers).filter(([name, { needsNode = 0 }]) => {
+    if (nodeMajor < needsNode) console.log(`Skipped: ${name}, which needs Node.js ${needsNode}`);
+    return nodeMajor >= needsNode;
+  });
+  const specs = usable.flatMap(([, { packages }]) => packages.map(newestIfAsked));
+  const project = installBeside('bundlers', specs, archive);
   const folder = mkdtempSync(join(place(), 'folkmoot-bundled-'));
-  const installed = pathToFileURL(join(home, 'node_modules', 'folkmoot', 'dist', 'index.js')).href;
-  // Imitates other bundlers. In CommonJS, esbuild leaves `import.meta.url` undefined. webpack fixes it at build time.
-  const asEsbuild = { 'import.meta.url': 'undefined', 'import.meta.dirname': 'undefined' };
-  const asWebpack = { 'import.meta.url': JSON.stringify(installed) };
   try {
-    for (const [format, file, define, source = 'cluster.mjs'] of [
-      ['esm', 'cluster.mjs', {}],
-      ['cjs', 'cluster.cjs', {}],
-      ['cjs', 'esbuild.cjs', asEsbuild],
-      ['esm', 'webpack.mjs', asWebpack],
-      ['esm', 'warning.mjs', {}, 'warning.mjs'],
-    ]) {
-      const bundle = await rolldown({
-        input: join(home, source),
-        platform: 'node',
-        transform: { define },
-      });
-      await bundle.write({ file: join(folder, file), format, codeSplitting: false });
-      await bundle.close();
-      run(join(folder, file));
-    }
+    const bundles = usable.flatMap(([name, { files }]) =>
+      files.map((file) => {
+        const source = join(project, file.replace('.cjs', '.mjs'));
+        const bundle = join(folder, `${name}-${file}`, file);
+        must(process.execPath, ['bundle.mjs', name, source, bundle], { cwd: project });
+        return bundle;
+      }),
+    );
+    // webpack writes the path of the project into its bundles. They must work with and without that folder.
+    for (const bundle of bundles.filter((path) => path.includes('webpack'))) run(bundle);
+    rmSync(project, { recursive: true });
+    for (const bundle of bundles) run(bundle);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
