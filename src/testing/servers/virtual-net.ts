@@ -62,7 +62,7 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
     let to = tcp.network.find(tcp.machine, host, port);
     const answered = new Deferred<[NodeJS.ErrnoException | null, dns.LookupAddress[]]>();
     if (isIP(host) === 0 && (own || !to)) {
-      (own ?? dns.lookup)(host, { family, hints, all: true }, (error, found = [], kind = 0) => {
+      (own ?? dns.lookup)(host, { family, hints, all: true }, (error, found, kind = 0) => {
         const all = error ? [] : Array.isArray(found) ? found : [{ address: found, family: kind }];
         to = all.map(({ address }) => tcp.network.find(tcp.machine, address, port)).find(Boolean);
         answered.resolve([error, all]);
