@@ -10,7 +10,7 @@ const { leftOut, rewritten } = releases.find(
 
 beforeEach(({ task, skip }) => {
   const isAmong = (names: readonly string[]): boolean =>
-    names.some((name) => task.name.includes(name));
+    names.some((name) => `${task.name}$`.includes(name));
   skip(isAmong(Object.values(leftOut).flat()));
   if (rewritten !== undefined) skip(!isAmong(rewritten[task.file.name]!), 'repeat');
 });

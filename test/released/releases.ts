@@ -1,6 +1,6 @@
 /** The releases whose tests run against the current build, oldest first. */
 
-/** The only reasons to leave a test out. Each lists parts of the names of tests. */
+/** The only reasons to leave a test out. Each lists parts of the names of tests. `$` is the end of a name. */
 interface LeftOut {
   readonly assertsWrongResult?: readonly string[];
   /** Another release promised the opposite, and the safer promise stands. */
@@ -124,7 +124,7 @@ export const releases: readonly TestedRelease[] = [
         // These count a check's first result as a change, or expect "in 10 min" of a node that is seconds old.
         'shows how long each troubled instance has been out',
         'wraps the long texts of the view long-service',
-        'wraps the long texts of the view service',
+        'wraps the long texts of the view service$',
       ],
       // It counts the connections that a list of slow members saved. Starved members fail less often without that list.
       conflictsWithRelease: [
