@@ -126,9 +126,11 @@ export const releases: readonly TestedRelease[] = [
         'wraps the long texts of the view long-service',
         'wraps the long texts of the view service$',
       ],
-      // It counts the connections that a list of slow members saved. Starved members fail less often without that list.
       conflictsWithRelease: [
+        // It counts the connections that a list of slow members saved. Starved members fail less often without that list.
         'members that keep pausing are not probed by every node again and again',
+        // It counts the shared chunks, with which most subpaths did not load beside a mock of `fs`, as they had in 0.9.0.
+        'importing the main entry loads four files',
       ],
     },
   },
