@@ -147,7 +147,7 @@ groups:
       - record: cluster:folkmoot_nodes:scraped
         expr: >
           count by (cluster, namespace, job) (
-            max by (cluster, namespace, job, node) (
+            max by (cluster, namespace, job, node, exported_node) (
               folkmoot_node_info offset 3m
               and on (cluster, namespace, job, instance) min_over_time(folkmoot_members{status="alive"}[3m]) > 0
             )
@@ -156,7 +156,7 @@ groups:
       # Nodes are scraped at different moments, so their counts differ during a deploy. The first part therefore asks
       # for a gap that has lasted, among nodes that are not new. The second part finds short, frequent partitions:
       # the count of failed members rises and falls. That count itself differs between old and young nodes.
-      # The third part finds a cut into equal halves: more nodes run than any of them sees.
+      # The third part finds a cut into equal halves: far more nodes run than any of them sees. A few may have left.
       - alert: FolkmootNodesDisagree
         expr: >
           max by (cluster, namespace, job) (
@@ -177,7 +177,7 @@ groups:
           ) > 0.25
           or
           cluster:folkmoot_nodes:scraped
-          > max by (cluster, namespace, job) (max_over_time(folkmoot_members{status="alive"}[3m]))
+          > 1.5 * max by (cluster, namespace, job) (max_over_time(folkmoot_members{status="alive"}[3m]))
         for: 2m
         labels:
           severity: critical

@@ -228,24 +228,26 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     ).toBe('');
   });
 
-  it('see no cut where processes share a node, or report a node that has ended', () => {
-    const series = [
-      ['one', 'n1', 2],
-      ['two', 'n1', 2],
-      ['three', 'n2', 2],
-      ['ended', 'n3', 0],
-    ].flatMap(([instance, node, alive]) => [
-      { series: `folkmoot_node_info{instance="${instance}",node="${node}"}`, values: '1+0x39' },
-      ...(alive === 0
-        ? []
-        : [
-            {
-              series: `folkmoot_members{instance="${instance}",status="alive"}`,
-              values: `${alive}+0x39`,
-            },
-          ]),
-    ]);
-    expect(judge(series, 15, { 'group by (alertname) (ALERTS)': [] })).toBe('');
+  it.each([
+    { scene: 'processes share a node', names: 'aabb', alive: [2, 2, 2, 2], isCut: false },
+    { scene: 'nodes have ended', names: 'abcd', alive: [2, 2], isCut: false },
+    { scene: 'a node runs on after its leave', names: 'abcd', alive: [3, 3, 3, 3], isCut: false },
+    { scene: 'two halves are apart', names: 'abcd', alive: [2, 2, 2, 2], isCut: true },
+  ])('count the running nodes where $scene', ({ names, alive, isCut }) => {
+    // The second job's targets have their own label `node`, which names their machine.
+    const series = [...names].flatMap((name, at) =>
+      [
+        ['job="plain"', `node="${name}"`],
+        ['job="labelled",node="machine"', `exported_node="${name}"`],
+      ].flatMap(([job, node]) => {
+        const target = `${job},instance="${at}"`;
+        const info = { series: `folkmoot_node_info{${target},${node}}`, values: '1+0x39' };
+        const members = `folkmoot_members{${target},status="alive"}`;
+        return at in alive ? [info, { series: members, values: `${alive[at]}+0x39` }] : [info];
+      }),
+    );
+    const firing = isCut ? [{ labels: '{alertname="FolkmootNodesDisagree"}', value: 2 }] : [];
+    expect(judge(series, 15, { 'count by (alertname) (ALERTS)': firing })).toBe('');
   });
 
   it('end after deploys and replaced machines, also in the cluster next door', async () => {
