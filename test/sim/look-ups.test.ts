@@ -87,6 +87,9 @@ it("only a lookup that answers at once can redirect a server's name", async () =
   const via = (lookup: LookupFunction) => cluster.call('n1', () => ask({ host: 'n3', lookup }));
   expect(await via(atOnce('10.0.0.2'))).toBe('n2 hello');
   expect(await via(later(failing))).toBe('n3 hello');
+  // A cache answers at once with the failure of the real DNS, and a table with nothing.
+  const missing = (_host, _options, answer) => answer(null, undefined);
+  for (const lookup of [failing, atOnce(), missing]) expect(await via(lookup)).toBe('n3 hello');
 });
 
 it('the error of a lookup reaches the socket, and TLS is refused after a lookup too', async () => {

@@ -58,13 +58,14 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
       return this;
     };
     if (callback !== undefined) this.once('connect', callback);
-    // A server's name holds unless `lookup` answers at once. A slower one may ask the real DNS, which lacks that name.
-    let to = tcp.network.find(tcp.machine, host, port);
+    const find = (name = ''): Destination | undefined => tcp.network.find(tcp.machine, name, port);
+    // A server's name holds unless `lookup` gives another server at once. The real DNS lacks that name.
+    let to = find(host);
     const answered = new Deferred<[NodeJS.ErrnoException | null, dns.LookupAddress[]]>();
     if (isIP(host) === 0 && (own || !to)) {
       (own ?? dns.lookup)(host, { family, hints, all: true }, (error, found, kind = 0) => {
         const all = error ? [] : Array.isArray(found) ? found : [{ address: found, family: kind }];
-        to = all.map(({ address }) => tcp.network.find(tcp.machine, address, port)).find(Boolean);
+        to = all.map(({ address }) => find(address)).find(Boolean) ?? to;
         answered.resolve([error, all]);
       });
     }
