@@ -113,7 +113,12 @@ export class CheckHost {
     const { id, port, resumed, start, answeredAt, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
     const { run, slots, descriptors, stopped } = this.#runner(id, spec);
-    const workload = () => ({ ...this.#beat.workload(), isBlocked: context.isBlocked() });
+    // A check that deregisters a hung server must not wait for it.
+    const mayWait = spec.deregisterCriticalAfterMs === undefined;
+    const workload = () => ({
+      ...this.#beat.workload(),
+      isBlocked: mayWait && context.isBlocked(),
+    });
     return new RunningCheck({
       spec,
       resumed,

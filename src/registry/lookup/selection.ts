@@ -1,7 +1,7 @@
 /** The filters and the reliability rating for instances. Both are applied before a strategy orders the instances. */
 
 import { nameKey } from '../../model/service.ts';
-import { hasBlockedRemark } from '../../model/timeout-remark.ts';
+import { hasBlockedRemark, hasTimeoutRemark } from '../../model/timeout-remark.ts';
 import type { ResolveOptions, ServiceInstance } from '../api.ts';
 import { accepts, parseWhere } from '../../model/where.ts';
 import type { Where } from '../../model/where.ts';
@@ -97,7 +97,8 @@ function isOnlyBlocked(instance: ServiceInstance<unknown>): boolean {
   const { mode, nodeStatus, nodeHealth, checks } = instance;
   if (mode !== 'serving' || nodeStatus === 'failed' || nodeHealth === 'critical') return false;
   const critical = checks.filter(({ status }) => status === 'critical');
-  return critical.length > 0 && critical.every(hasBlockedRemark);
+  const others = critical.filter((check) => !hasBlockedRemark(check));
+  return others.length < critical.length && others.every((check) => hasTimeoutRemark(check));
 }
 
 /** Whether a look-up may return this unhealthy instance in order to reach `minHealthy`. */

@@ -24,9 +24,9 @@ async function publishedAfter(checks: CheckSpec[], seconds: number[], blockedBef
   await stage.register(checks, { port: 80 });
   stage.does = hanging(stage.clock);
   const seen: string[] = [];
-  for (let second = 5; second <= Math.max(...seconds); second += 5) {
-    stage.hrtimeNs += 5_000_000_000n;
-    await stage.clock.advance(5_000);
+  for (let second = 1; second <= Math.max(...seconds); second += 1) {
+    stage.hrtimeNs += 1_000_000_000n;
+    await stage.clock.advance(1_000);
     const shown = stage.record?.checks.map(({ status, notes = '' }) => `${status}${notes}`);
     if (seconds.includes(second)) seen.push(String(shown));
   }
@@ -38,6 +38,22 @@ it('only the event-loop check fails during a long job, and a hang shows within f
     'passing,critical(blocked)',
     'passing,critical(blocked)',
     'critical,critical',
+  ]);
+});
+
+it('a check that has timed out before the event loop’s keeps its remark through a long job', async () => {
+  const quick = { ...health, intervalMs: 1_000, timeoutMs: 1_000 };
+  expect(await publishedAfter([quick, loop], [10, 200, 290])).toEqual([
+    'critical(timed out),critical(blocked)',
+    'critical(timed out),critical(blocked)',
+    'critical,critical',
+  ]);
+});
+
+it('a check that deregisters its instance does not wait for a blocked thread', async () => {
+  const strict = { ...health, deregisterCriticalAfterMs: 100_000 };
+  expect(await publishedAfter([strict, loop], [40])).toEqual([
+    'critical(timed out),critical(blocked)',
   ]);
 });
 

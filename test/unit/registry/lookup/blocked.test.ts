@@ -51,6 +51,12 @@ it('blocked instances leave while another is healthy, and return while none is',
   expect(after({ b: sick })).toBe('ac');
 });
 
+it('a blocked instance is offered although its other checks have timed out', async () => {
+  const { after } = await opened();
+  const late = { ...health, status: 'critical', notes: '(timed out)' } as const;
+  expect(after({ a: { checks: [late, loop] }, b: { checks: [late] } })).toBe('a');
+});
+
 it.each<[string, Partial<ServiceRecord>]>([
   ['fails another check', { checks: [...sick.checks, loop] }],
   ['fails a check of its node', { ...blocked, nodeHealth: 'critical' }],
