@@ -169,7 +169,7 @@ it.each([0, 10_000])('no member fails behind a firewall that rejects from %i ms 
   expect(events.filter(({ kind }) => kind === 'member-failed')).toEqual([]);
 });
 
-it.each([45, 76, 92, 320, 433])(
+it.each([45, 137, 320, 433, 530])(
   'no member fails if a firewall hides all that get its accuser’s gossip first (seed %i)',
   (seed) => {
     const sim = createSimulation({ seed, checks: 'none', trace: 'off' });
