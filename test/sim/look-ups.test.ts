@@ -88,7 +88,7 @@ it("only a lookup that answers at once can redirect a server's name", async () =
   expect(await via(atOnce('10.0.0.2'))).toBe('n2 hello');
   expect(await via(later(failing))).toBe('n3 hello');
   // A cache answers at once with the failure of the real DNS, and a table with nothing.
-  const missing = (_host, _options, answer) => answer(null, undefined);
+  const missing: LookupFunction = (_host, _options, answer) => answer(null, undefined as never);
   for (const lookup of [failing, atOnce(), missing]) expect(await via(lookup)).toBe('n3 hello');
 });
 

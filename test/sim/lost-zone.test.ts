@@ -30,10 +30,10 @@ async function fleet(nodes: number, seed: number, options: RegistryOptions = {})
   return {
     cluster,
     app: (name: string) => cluster.apps.get(name)!,
-    lose(names: readonly string[]): void {
+    lose: (names: readonly string[]): void => {
       for (const name of names) cluster.crash(name, { host: true });
     },
-    async untilFailed(survivors: readonly string[], lost: readonly string[]): Promise<void> {
+    untilFailed: async (survivors: readonly string[], lost: readonly string[]): Promise<void> => {
       const statuses = () =>
         survivors.flatMap((one) => lost.map((name) => cluster.node(one).members.get(name)?.status));
       await cluster.until(() => statuses().every((status) => status === 'failed'));
@@ -134,7 +134,9 @@ function viaUndici(reader: Reader) {
 
 /** An agent has one key. Each of these must notice the loss by itself, so they are few. */
 function viaAgents(reader: Reader) {
-  const agents = [...'abcdef'].map((rendezvousKey) => new RegistryAgent(reader, { rendezvousKey }));
+  const agents = ['a', 'b', 'c', 'd', 'e', 'f'].map(
+    (rendezvousKey) => new RegistryAgent(reader, { rendezvousKey }),
+  );
   return async (count: number) => {
     const [response] = await once(get(origin, { agent: agents[count % 6] }), 'response');
     await once(response.resume(), 'end');
@@ -158,7 +160,7 @@ describe.each([
     ['undici', viaUndici],
     ['node:http', viaAgents],
     ['a socket', viaSocket],
-  ])('do not return to a lost zone (%s)', async (_, clientOf) => {
+  ])('do not return to a lost zone (%s)', async (_client, clientOf) => {
     const nodes = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3', 'c1', 'c2', 'c3'];
     const cluster = await startCluster({ nodes, seed: 1 }, async (node) => {
       const { freezeShare, isPartitioned } = scene;
@@ -175,8 +177,8 @@ describe.each([
       const send = clientOf(reader);
       setInterval(() => {
         const call = { at: cluster.now, ms: Infinity };
-        const done = () => (call.ms = cluster.now - call.at);
-        send(calls.push(call)).then(done, () => undefined);
+        const note = () => (call.ms = cluster.now - call.at);
+        send(calls.push(call)).then(note, () => undefined);
       }, 100);
     });
     await cluster.run(2_000);

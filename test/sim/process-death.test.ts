@@ -147,7 +147,7 @@ describe('a process that lives', () => {
   });
 
   it('is no more often found dead than without tethers, in a small run of the stress scenario', async () => {
-    const { ok, lines } = await falseDeaths.run({ seeds: 1, minutes: 3, nodes: 10 });
+    const { ok, lines } = await falseDeaths.run({ seeds: 1, minutes: 3, nodes: 10, seed: 1 });
     expect(ok, lines.join('\n')).toBe(true);
   });
 

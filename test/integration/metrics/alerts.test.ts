@@ -235,7 +235,7 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     { scene: 'two halves are apart', names: 'abcd', alive: [2, 2, 2, 2], isCut: true },
   ])('count the running nodes where $scene', ({ names, alive, isCut }) => {
     // The second job's targets have their own label `node`, which names their machine.
-    const series = [...names].flatMap((name, at) =>
+    const series = names.split('').flatMap((name, at) =>
       [
         ['job="plain"', `node="${name}"`],
         ['job="labelled",node="machine"', `exported_node="${name}"`],
