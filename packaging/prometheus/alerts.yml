@@ -144,7 +144,7 @@ groups:
           summary: 'Members have failed and are not replaced, or fail again and again: folkmoot members -status=failed, folkmoot why NAME.'
 
       # The scraped nodes that have run for 3 minutes. Several processes can share a node, so each name counts once.
-      - record: cluster:folkmoot_nodes:scraped
+      - record: cluster:folkmoot_node_info:scraped
         expr: >
           count by (cluster, namespace, job) (
             max by (cluster, namespace, job, node, exported_node) (
@@ -176,7 +176,7 @@ groups:
               and ignoring (status) resets(folkmoot_members{status="failed"}[15m]) >= 2
           ) > 0.25
           or
-          cluster:folkmoot_nodes:scraped
+          cluster:folkmoot_node_info:scraped
           > 1.5 * max by (cluster, namespace, job) (max_over_time(folkmoot_members{status="alive"}[3m]))
         for: 2m
         labels:

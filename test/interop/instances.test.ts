@@ -58,8 +58,9 @@ it.skipIf(!older.isReady)(
     await using fourth = await start(4, { seed });
     await using fifth = await start(5, { seed, root: older.root });
     await expectListed(seed, '5 of 5 instances usable');
-    for (let at = 0; at < 7; at += 1) {
-      const status = at % 2 === 0 ? 'critical' : 'passing';
+    // The first result is no change.
+    for (let at = 0; at <= 7; at += 1) {
+      const status = at % 2 === 0 ? 'passing' : 'critical';
       await run(
         second,
         `report web -check database -status ${status} -output`,
@@ -137,7 +138,7 @@ async function troubleTimes(agent: FolkmootAgent): Promise<readonly unknown[]> {
 function withoutAges(text: string): string {
   return text
     .replaceAll(/\w+s ago/g, 'AGE ago')
-    .replaceAll(/(?<= {2})\d+ (?:min \d+ s|min|s)/g, 'AGE')
+    .replaceAll(/(?<= {2}|times in )\d+ (?:min \d+ s|min|s)/g, 'AGE')
     .replaceAll(/(?<=\S) {2,}/g, '  ');
 }
 
