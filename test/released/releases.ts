@@ -117,6 +117,9 @@ export const releases: readonly TestedRelease[] = [
   },
   {
     version: '0.10.0',
+    rewritten: {
+      'test/sim/lost-machines.test.ts': ['every node probes a member again that has not been slow'],
+    },
     leftOut: {
       assertsWrongResult: [
         // The hash covers a run in which rumours start a roll call.
@@ -134,4 +137,5 @@ export const releases: readonly TestedRelease[] = [
       ],
     },
   },
+  { version: '0.11.0', leftOut: {} },
 ];
