@@ -19,6 +19,7 @@ import { lostMachines, lostSimulated } from './scenarios/lost.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
+import { planted } from './scenarios/planted.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { readers } from './scenarios/readers.ts';
 import { registry } from './scenarios/registry.ts';
@@ -61,4 +62,5 @@ export const scenarios: readonly Scenario[] = [
   logWrite,
   pushPull,
   simulator,
+  planted,
 ];

@@ -167,9 +167,13 @@ describe.concurrent('the guide', () => {
     expect(broken.text()).toContain('Counterexample: [3 servers; ');
   });
 
-  it('TESTING-YOUR-SERVERS has a test of two roles that passes with the right server', async () => {
-    expect(await testTwoRoles((code) => code)).toMatch(/ pass 1$/m);
-  });
+  it(
+    'TESTING-YOUR-SERVERS has a test of two roles that passes with the right server',
+    { tags: 'long', timeout: 300_000 },
+    async () => {
+      expect(await testTwoRoles((code) => code)).toMatch(/ pass 1$/m);
+    },
+  );
 
   it.each([1, 2, 3])(
     'TESTING-YOUR-SERVERS finds a server that confirms before it copies (seed %i)',
