@@ -2,7 +2,13 @@
 
 /** Each heading with the beginnings of its paths in `test/property`, in the order of the report. */
 const topics = {
-  Convergence: ['cluster/convergence', 'ordering/any-order', 'cluster/seeds', 'subscribers'],
+  Convergence: [
+    'cluster/convergence',
+    'cluster/schedules',
+    'ordering/any-order',
+    'cluster/seeds',
+    'subscribers',
+  ],
   'Lamport times and conflicts': ['ordering/lamport-conflicts', 'ordering/lamport'],
   'Failure detection and recovery': [
     'cluster/lost-machines',
@@ -74,6 +80,7 @@ export function summaryOf({ passes, failures, skipReasons, listFile }) {
   return [
     ...[['Topic', 'Guarantees held', 'Cases tried'], ...rows, ['Total', sum(1), sum(2)]].map(rowOf),
     '',
+    'Tests of the same guarantee, such as one for each client, count once here.',
     ...(seed === undefined
       ? []
       : [`Seed: ${seed}. FOLKMOOT_SEED draws other cases, and FOLKMOOT_CASES more.`]),

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { ScenarioRun, createSimulation } from '../../../src/testing/index.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
+import { waits } from '../../support/waits.ts';
 import { canHappen, isAlive, stories, tell } from '../cluster/stories.ts';
 import type { Cluster, Story } from '../cluster/stories.ts';
 
@@ -21,9 +22,7 @@ const text = fc.oneof(
   { weight: 1, arbitrary: fc.constant('x'.repeat(1_000)) },
 );
 
-const run = fc
-  .constantFrom(5, 50, 300, 1_000, 5_000, 30_000)
-  .map((forMs) => ({ kind: 'run', forMs }) as const);
+const run = waits(1_000, 5_000, 30_000).map((forMs) => ({ kind: 'run', forMs }) as const);
 
 const register = fc.record({
   kind: fc.constant('register' as const),
@@ -53,7 +52,7 @@ const restart = fc
     node: id,
     memory,
     isLeave: fc.boolean(),
-    downMs: fc.constantFrom(0, 20, 400, 3_000, 30_000),
+    downMs: waits(400, 3_000, 30_000),
     // Odd, so that a life does not begin at the very millisecond of an earlier one.
     jumpMs: fc.constantFrom(0, 0, -3_600_017, -1_003, 60_011),
     // What nobody may ever hear of, or only some.
@@ -96,7 +95,7 @@ const mishaps: fc.Arbitrary<Operation>[] = [
       noNullPrototype: true,
     }),
   }),
-  fc.record({ kind: fc.constant('leave' as const), node: id }),
+  fc.record({ kind: fc.constant('leave' as const), node: id, stay: fc.boolean() }),
   fc.record({
     kind: fc.constant('force-leave' as const),
     node: id,
@@ -106,7 +105,7 @@ const mishaps: fc.Arbitrary<Operation>[] = [
   fc.record({
     kind: fc.constant('pause' as const),
     node: id,
-    forMs: fc.constantFrom(200, 3_000, 40_000),
+    forMs: waits(3_000, 40_000),
   }),
   fc.record({
     kind: fc.constant('cut' as const),

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { ScenarioRun, createSimulation, formatOperation } from '../../../src/testing/index.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
+import { waits } from '../../support/waits.ts';
 
 export interface Cluster {
   readonly simulation: Simulation;
@@ -104,9 +105,7 @@ const protocol = fc.constantFrom('all' as const, 'udp' as const, 'tcp' as const)
 const memory = fc.constantFrom('checkpoint' as const, 'none' as const);
 const rate = fc.constantFrom(0, 0.1, 0.3);
 
-const run = fc
-  .constantFrom(50, 300, 1_000, 5_000, 20_000, 90_000)
-  .map((forMs) => ({ kind: 'run', forMs }) as const);
+const run = waits(1_000, 5_000, 20_000, 90_000).map((forMs) => ({ kind: 'run', forMs }) as const);
 
 /** What users do. */
 const intents: fc.Arbitrary<Operation>[] = [
@@ -115,7 +114,7 @@ const intents: fc.Arbitrary<Operation>[] = [
     node: id,
     tags: fc.dictionary(fc.constantFrom('role', 'zone', '__proto__'), fc.constantFrom('a', 'b')),
   }),
-  fc.record({ kind: fc.constant('leave' as const), node: id }),
+  fc.record({ kind: fc.constant('leave' as const), node: id, stay: fc.boolean() }),
   fc.record({ kind: fc.constant('force-leave' as const), node: id, name: id }),
   id.map((node) => ({ kind: 'restart', node, via: ['n1', 'n2', 'n3'] }) as const),
   fc.record({ kind: fc.constant('crash' as const), nodes: id.map((node) => [node]) }),
@@ -137,7 +136,7 @@ const mishaps: fc.Arbitrary<Operation>[] = [
   fc.record({
     kind: fc.constant('pause' as const),
     node: id,
-    forMs: fc.constantFrom(200, 3_000, 40_000),
+    forMs: waits(3_000, 40_000),
   }),
   fc.record({
     kind: fc.constant('cut' as const),

@@ -1,6 +1,7 @@
 /** What may happen to a cluster whose nodes send user events, as a story that fast-check draws and prints. */
 
 import fc from 'fast-check';
+import { waits } from '../../support/waits.ts';
 
 /** One thing that happens. Nodes are named by id; one that does not run (yet) leaves the step out. */
 export type Step =
@@ -53,7 +54,7 @@ const step = fc.oneof(
     weight: 4,
     arbitrary: fc.record({
       kind: fc.constant('run' as const),
-      forMs: fc.constantFrom(20, 200, 1_000, 5_000, 40_000),
+      forMs: waits(1_000, 5_000, 40_000),
     }),
   },
   {
@@ -71,7 +72,7 @@ const step = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('cut' as const),
       side: fc.uniqueArray(index, { minLength: 1, maxLength: 3 }),
-      forMs: fc.constantFrom(300, 2_000, 15_000),
+      forMs: waits(2_000, 15_000),
     }),
   },
   {
@@ -87,7 +88,7 @@ const step = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('restart' as const),
       node: index,
-      downMs: fc.constantFrom(0, 500, 20_000),
+      downMs: waits(500, 20_000),
       memory: fc.constantFrom('checkpoint' as const, 'none' as const),
     }),
   },

@@ -80,6 +80,7 @@ export class Faults {
       case 'kill':
       case 'power':
       case 'stop':
+      case 'leave':
         return this.#end(victims, step);
       case 'suspend':
         this.#disturb(step.forMs, [
@@ -173,16 +174,20 @@ export class Faults {
   }
 
   async #end(victims: readonly string[], { kind, forMs, back, apartMs }: Step): Promise<void> {
-    const { cluster, stopped } = this.#fleet;
+    const { cluster, stopped, outside } = this.#fleet;
+    const isGraceful = kind === 'stop' || kind === 'leave';
     const ips = new Map(victims.map((name) => [name, cluster.node(name).address.ip]));
     for (const name of victims) {
-      this.remembered.set(name, kind === 'stop' ? new Map() : this.#written(name));
-      if (kind === 'stop') {
+      this.remembered.set(name, isGraceful ? new Map() : this.#written(name));
+      if (kind === 'leave') outside.add(name);
+      if (isGraceful) {
         stopped.set(name, cluster.node(name).local);
         this.everStopped.add(name);
       } else cluster.crash(name, { host: kind === 'power' });
     }
     if (kind === 'stop') await Promise.all(victims.map((name) => cluster.stop(name)));
+    if (kind === 'leave')
+      await Promise.all(victims.map((name) => cluster.call(name, (_app, node) => node.leave())));
     for (const [at, name] of shuffle([...victims], this.#random).entries()) {
       this.#after(forMs + at * apartMs, () => this.#return(name, back, ips.get(name)));
     }
@@ -200,7 +205,8 @@ export class Faults {
   }
 
   #return(name: string, back: Step['back'], ip: string | undefined): void {
-    const { cluster, stopped } = this.#fleet;
+    const { cluster, stopped, outside } = this.#fleet;
+    if (back !== 'never' && back !== 'replaced' && outside.delete(name)) cluster.crash(name);
     if (back === 'renamed') cluster.add(undefined, { ip });
     if (back === 'replaced') cluster.add();
     if (back !== 'same' && back !== 'moved') return;

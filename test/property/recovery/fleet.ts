@@ -33,6 +33,8 @@ export class Fleet {
   readonly revivals: string[] = [];
   /** The servers that have stopped gracefully and are still down, with their last records. */
   readonly stopped = new Map<string, Member>();
+  /** The servers that have left, and whose processes keep running. */
+  readonly outside = new Set<string>();
   /** The number of log lines of each server, in a story with a past. */
   readonly logLines = new Map<string, number>();
   readonly story: Story;
@@ -81,9 +83,16 @@ export class Fleet {
     return this.cluster.names.filter((name) => !this.#guests.has(name));
   }
 
-  /** The running processes of the story's servers. */
+  /** The running processes of the story's servers, without those that have left. */
   get apps(): ReadonlyMap<string, App> {
-    return new Map([...this.cluster.apps].filter(([name]) => !this.#guests.has(name)));
+    return new Map(
+      [...this.cluster.apps].filter(([name]) => !this.#guests.has(name) && !this.outside.has(name)),
+    );
+  }
+
+  /** Whether a server runs or starts, and has not left. */
+  isMember(name: string): boolean {
+    return this.cluster.isRunning(name) && !this.outside.has(name);
   }
 
   /** Starts or restarts a server of the past, and joins it to `via`. */
@@ -107,7 +116,7 @@ export class Fleet {
 
   #oldest(): string {
     if (this.cluster === undefined) return 'n1';
-    return this.names.find((name) => this.cluster.isRunning(name)) ?? 'n1';
+    return this.names.find((name) => this.isMember(name)) ?? 'n1';
   }
 
   async #run(node: FolkmootNode): Promise<App> {

@@ -5,6 +5,8 @@
 
 import fc from 'fast-check';
 
+import { waits } from '../../support/waits.ts';
+
 /** The faults that end a process. `power` and `suspend` take the whole machine off the network. */
 export const endings = ['kill', 'power', 'stop'] as const;
 const disturbances = [
@@ -17,7 +19,8 @@ const disturbances = [
   'thread',
   'reject',
 ] as const;
-const kinds = [...endings, ...disturbances, 'emit', 'call'] as const;
+/** After a `leave`, the process keeps running until the server returns. */
+const kinds = [...endings, ...disturbances, 'leave', 'emit', 'call'] as const;
 
 /** How a server returns after its process has ended. A `replaced` server has a new name and a new address. */
 const returns = ['same', 'moved', 'renamed', 'replaced', 'never'] as const;
@@ -61,7 +64,7 @@ export interface Story {
   readonly firewall: 'none' | 'gateways' | 'half-connected';
 }
 
-const durations = [100, 1_000, 3_000, 3_000, 8_000, 20_000, 20_000, 45_000, 120_000, 600_000];
+const durations = [1_000, 3_000, 3_000, 8_000, 20_000, 20_000, 45_000, 120_000, 600_000];
 const hourMs = 3_600_000;
 
 const sizes = fc.oneof(
@@ -81,9 +84,9 @@ const step = fc.record({
   back: fc.nat(5),
   first: fc.nat(29),
   share: fc.constantFrom(0, 0, 0, 0.3, 0.5, 0.99, 1),
-  forMs: fc.oneof({ weight: 40, arbitrary: fc.constantFrom(...durations) }, fc.constant(hourMs)),
-  apartMs: fc.constantFrom(0, 300, 5_000),
-  thenMs: fc.constantFrom(0, 50, 1_000, 4_000, 15_000, 70_000),
+  forMs: fc.oneof({ weight: 40, arbitrary: waits(...durations) }, fc.constant(hourMs)),
+  apartMs: waits(300, 5_000),
+  thenMs: waits(1_000, 4_000, 15_000, 70_000),
 });
 
 const pasts: fc.Arbitrary<Past> = fc.record({

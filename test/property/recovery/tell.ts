@@ -51,7 +51,7 @@ export async function tellStory(story: Story): Promise<Outcome> {
   if (story.past !== undefined) await compareWithFresh(fleet, story.past);
   await cluster.run(story.seed % 10_000);
   await faults.play();
-  const running = fleet.names.filter((name) => cluster.isRunning(name));
+  const running = fleet.names.filter((name) => fleet.isMember(name));
   await cluster.until(() => running.every((name) => cluster.apps.has(name)));
   const groups = groupsOf(fleet, faults);
   const tookMs = await untilWhole(fleet, groups);

@@ -5,6 +5,7 @@ import type { Arbitrary } from 'fast-check';
 
 import { schedules } from '../../../src/testing/fast-check.ts';
 import type { Fault } from '../../../src/testing/index.ts';
+import { waits } from '../../support/waits.ts';
 
 /** `server` and `order` count the servers that exist at that moment. */
 export type DiskFault =
@@ -25,6 +26,7 @@ export const outageKinds = [
   'power cut',
   'pause',
   'stop',
+  'leave',
   'planned restart',
   'dead disk',
   'hanging disk',
@@ -62,7 +64,7 @@ const diskFault: Arbitrary<DiskFault> = fc.oneof(
     how: fc.constantFrom('one by one', 'together', 'power cut'),
     stopOrder: order,
     startOrder: order,
-    gapMs: fc.constantFrom(0, 1_000, 4_000, 15_000),
+    gapMs: waits(1_000, 4_000, 15_000),
   }),
 );
 
@@ -96,7 +98,7 @@ export function outageStories(servers: number): Arbitrary<LogStory> {
     fc.record({
       kind: fc.constant(kind),
       server: fc.nat(5),
-      ms: fc.constantFrom(3_000, 8_000, 25_000),
+      ms: waits(3_000, 8_000, 25_000),
     });
   return fc.record({
     nodes: fc.constant(Array.from({ length: servers }, (_, at) => `n${at + 1}`)),

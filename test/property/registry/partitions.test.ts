@@ -8,12 +8,13 @@ import { afterEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
+import { waits } from '../../support/waits.ts';
 import { actions, names, Stage } from './partition-story.ts';
 
 const step = fc.tuple(
   fc.constantFrom(...names),
   fc.constantFrom(...actions),
-  fc.constantFrom(100, 1_000, 3_000, 12_000),
+  waits(1_000, 3_000, 12_000),
 );
 const stories = fc.record({
   copies: fc.constantFrom(1, 2, 3),

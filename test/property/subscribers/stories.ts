@@ -2,6 +2,8 @@
 
 import fc from 'fast-check';
 
+import { waits } from '../../support/waits.ts';
+
 /** The members that things happen to. */
 export const subjects = ['a', 'b'] as const;
 /** The members that keep running. The observer reads from one of them. */
@@ -58,7 +60,7 @@ const restart: fc.Arbitrary<Restart> = fc.record({
   kind: fc.constant('restart'),
   server,
   ending,
-  downMs: fc.constantFrom(0, 100, 500, 900, 2_500, 9_000),
+  downMs: waits(500, 900, 2_500, 9_000),
   tags: fc.constantFrom('same', 'other', 'other-after-the-join'),
   address: fc.constantFrom('same', 'other'),
   registry: fc.constantFrom('at-once', 'after-ready'),
@@ -77,7 +79,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
 
 const step: fc.Arbitrary<Step> = fc.record({
   change,
-  thenMs: fc.constantFrom(0, 300, 1_500, 4_000, 9_000),
+  thenMs: waits(1_500, 4_000, 9_000),
   subscribeAfterMs: sometimes(fc.constantFrom(0, 300, 3_000)),
   isStored: fc.boolean(),
   nextSource: sometimes(fc.constantFrom(...witnesses)),

@@ -56,6 +56,7 @@ it('the summary counts the guarantees and cases of each topic, and the skipped t
     'Lamport times and conflicts                    2              30',
     'Total                                          3           1,230',
     '',
+    'Tests of the same guarantee, such as one for each client, count once here.',
     'Seed: 7. FOLKMOOT_SEED draws other cases, and FOLKMOOT_CASES more.',
     'All guarantees: list.txt',
     'Skipped: 2 (too slow), 1 (not Linux)',
