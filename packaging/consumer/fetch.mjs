@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
+import { createRequire } from 'node:module';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
@@ -14,7 +15,10 @@ await registry.serve('echo', server.listen(0, '127.0.0.1'));
 await registry.waitFor('echo');
 
 const dispatcher = registryDispatcher(registry);
-for (const call of [fetch, undiciFetch]) {
+// Node.js 26 has undici 8, whose `fetch` takes no dispatcher of undici 6.
+const { version } = createRequire(import.meta.url)('undici/package.json');
+const isTooOld = version.startsWith('6.') && parseInt(process.versions.undici, 10) >= 8;
+for (const call of isTooOld ? [undiciFetch] : [fetch, undiciFetch]) {
   const request = { method: 'POST', body: 'hello', dispatcher };
   assert.equal(await (await call('http://echo.service.folkmoot/', request)).text(), 'hello');
 }

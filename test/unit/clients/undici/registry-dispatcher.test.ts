@@ -12,7 +12,7 @@ import {
   request,
   setGlobalDispatcher,
 } from 'undici';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../../src/clients/undici/index.ts';
 import { closeAfterTest, causeOf, dispatcherOf, get, start, url } from '../dispatchers.ts';
@@ -20,6 +20,21 @@ import { testCertificate, testKey } from '../certificate.ts';
 import { deadInstance, served } from '../servers.ts';
 import { FakeRegistry } from '../../../support/fake-registry.ts';
 import { waitFor } from '../../../support/wait-for.ts';
+
+it('a request to another host reaches `others` without the option `dispatcher`, which undici 8 refuses', async () => {
+  const { instance } = await start('other');
+  const seen: unknown[] = [];
+  const agent = new Agent();
+  onTestFinished(() => agent.close());
+  const others = agent.compose((dispatch) => (options, handler) => {
+    seen.push(Reflect.get(options, 'dispatcher'));
+    return dispatch(options, handler);
+  });
+  const dispatcher = dispatcherOf(new FakeRegistry(), { others });
+  const { body } = await request(`http://${instance.address}:${instance.port}/`, { dispatcher });
+  expect(await body.text()).toBe('other');
+  expect(seen).toEqual([undefined]);
+});
 
 describe('a request to a service', () => {
   it('goes to an instance by undici fetch, by Node’s own fetch and by undici request', async () => {
