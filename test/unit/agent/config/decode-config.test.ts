@@ -74,6 +74,13 @@ describe('a file of configuration', () => {
     );
   });
 
+  it('is refused for thousands of unknown keys, of which only the first 50 are named and guessed at', () => {
+    const keys = [...Array.from({ length: 39_999 }, (_, at) => `button_label_${at}`), 'tag_file'];
+    expect(() => decode(Object.fromEntries(keys.map((key) => [key, 'OK'])))).toThrow(
+      `a.json: unknown keys: ${keys.slice(0, 50).join(', ')} and 39950 more. Check their spelling.`,
+    );
+  });
+
   it('says which key was probably meant, also by the name of its flag', () => {
     expect(() => decode({ encrypt: 'x', tag_file: 'y' })).toThrow(
       /unknown keys: encrypt, tag_file\. Did you mean encrypt_key, tags_file\?/,
