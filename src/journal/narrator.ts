@@ -35,6 +35,7 @@ export class Narrator {
   /** The latest narrated fact. Later facts that are consequences of the same change are added to it. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
+  #accuser: string | undefined;
   #confirmations = 0;
   #since: number | undefined;
   #wasListed: boolean;
@@ -111,11 +112,12 @@ export class Narrator {
   }
 
   #settingOf(fact: Fact, before: Member | undefined): Setting {
-    const isConfirmation = fact.kind === 'suspicion-confirmed';
+    const isConfirmation = fact.kind === 'suspicion-confirmed' && fact.from !== this.#accuser;
     return {
       observer: this.#observer,
       before,
       suspectedAt: this.#suspectedAt,
+      accuser: this.#accuser,
       confirmations: this.#confirmations + Number(isConfirmation),
       nameAt: (address) => this.#book.nameAt(address, fact),
     };
@@ -124,9 +126,10 @@ export class Narrator {
   #count(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.#suspectedAt = fact.at;
+      this.#accuser = fact.from;
       this.#confirmations = 0;
     } else if (fact.kind === 'suspicion-confirmed') {
-      this.#confirmations += 1;
+      if (fact.from !== this.#accuser) this.#confirmations += 1;
     } else if (suspicionEnds.has(fact.kind)) {
       this.#suspectedAt = undefined;
     }

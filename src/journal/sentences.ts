@@ -15,7 +15,9 @@ export interface Setting {
   readonly before: Member | undefined;
   /** When the current suspicion began; `undefined` if there is none. */
   readonly suspectedAt: number | undefined;
-  /** Number of members that have confirmed the current suspicion. */
+  /** The member that began the suspicion. After a probe on demand, it can accuse a second time. */
+  readonly accuser: string | undefined;
+  /** Number of other members that have confirmed the current suspicion. */
   readonly confirmations: number;
   /** The name of the node at an `ip:port`, if it is known. */
   readonly nameAt: (address: string) => string | undefined;
@@ -157,11 +159,14 @@ function suspectedText(cause: Cause, from: string, setting: Setting): string {
 }
 
 function confirmedText(cause: Cause, from: string, setting: Setting): string {
-  const nth = `confirmation ${setting.confirmations}`;
+  const claim =
+    from === setting.accuser
+      ? `${who(from)} still suspects it`
+      : `${who(from)} suspects it too (confirmation ${setting.confirmations})`;
   if (cause.kind === 'probe') {
-    return `${probeText(cause.report, setting.observer)} So ${who(from)} suspects it too (${nth}).`;
+    return `${probeText(cause.report, setting.observer)} So ${claim}.`;
   }
-  return `${who(from)} suspects it too (${nth})${heardText(cause, setting)}.`;
+  return `${claim}${heardText(cause, setting)}.`;
 }
 
 function failedText(

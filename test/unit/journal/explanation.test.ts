@@ -175,6 +175,21 @@ describe('a suspect member', () => {
     ]);
   });
 
+  it('is explained without counting the first accuser as a confirmation', () => {
+    const confirmed = (at: number, from: string): Fact =>
+      fact({ kind: 'suspicion-confirmed', at, incarnation: 1, from, cause: gossip });
+    const told = reasons([
+      ...arrival(),
+      suspected(1_000, gossip, 'a'),
+      confirmed(1_200, 'a'),
+      confirmed(1_300, 'b'),
+    ]);
+    expect(texts(told).slice(2)).toEqual([
+      'a still suspects it, heard by gossip from 10.0.0.2:7946.',
+      'b suspects it too (confirmation 1), heard by gossip from 10.0.0.2:7946.',
+    ]);
+  });
+
   it('is explained by a push/pull that showed it as failed, and why that is only a suspicion', () => {
     const told = reasons([...arrival(), suspected(1_000, pushPull)]);
     expect(texts(told).at(-1)).toContain(
