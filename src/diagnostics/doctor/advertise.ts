@@ -12,7 +12,7 @@ export interface AdvertisedAddress {
   readonly address: string;
   /** The advertised address without its port. */
   readonly ip: string;
-  /** The addresses of this machine. */
+  /** The addresses of this machine. Empty if they cannot be listed. */
   readonly ownIps: ReadonlySet<string>;
   /** Why this node's ping to its own advertised address failed; `undefined` if the ping reached this node. */
   readonly self: PingFault | undefined;
@@ -51,9 +51,11 @@ export function advertiseFinding(
       remedy: advice,
     };
   }
-  const whose = ownIps.has(ip)
-    ? `${address} is an address of this machine`
-    : `${address} is none of this machine's addresses`;
+  const foreign =
+    ownIps.size === 0
+      ? `${address} may be an address of this machine (its network interfaces cannot be listed)`
+      : `${address} is none of this machine's addresses`;
+  const whose = ownIps.has(ip) ? `${address} is an address of this machine` : foreign;
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
   if (twoWayTests(tests).some(({ report }) => report.udp > 0)) {
     // Other members reach this node, so the address works. The ping from this node to itself failed, but that is normal

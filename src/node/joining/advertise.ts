@@ -9,6 +9,7 @@ import ipaddr from 'ipaddr.js';
 import type { Address, Cidr } from '../../model/address.ts';
 import { formatAddress, isIpAllowed, parseIp } from '../../model/address.ts';
 import { gossipPort } from '../../model/default-ports.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { isWildcard, optionError } from '../options/option-values.ts';
 
@@ -100,7 +101,13 @@ function remedyFor(publicIps: readonly string[]): string {
 
 /** Lists the network interfaces. The default route's interface comes first, because the others are often virtual. */
 function systemInterfaces(): Interfaces {
-  const interfaces = networkInterfaces();
+  let interfaces: Interfaces;
+  try {
+    interfaces = networkInterfaces();
+  } catch (cause) {
+    const message = `The network interfaces cannot be listed (${errorMessage(cause)}). Give an IP address as bind or advertise. Under systemd, you can also add AF_NETLINK to RestrictAddressFamilies.`;
+    throw new FolkmootError('ERR_OPTION', message, { option: 'advertise' }, { cause });
+  }
   const name = defaultInterface();
   if (name === undefined || interfaces[name] === undefined) return interfaces;
   return { [name]: interfaces[name], ...interfaces };
