@@ -1,7 +1,8 @@
 /**
  * `npm run stress`: the runs that take too long for `npm test`. Each is a file in `stress/` whose default
  * export says what it is `about`, which `options` it takes (name → default) and how to `run` it; `run`
- * returns the lines of its report and whether all `ok`. Ends with exit code 1 if not. See `stress/support/scenario.ts`.
+ * returns the lines of its report, how much it `ran`, and whether all is `ok`. Ends with exit code 1 if not, or if
+ * nothing ran. See `stress/support/scenario.ts`.
  */
 
 import { readdirSync } from 'node:fs';
@@ -61,8 +62,11 @@ async function run(file) {
     const text = values[key];
     return [key, typeof value === 'number' && text !== undefined ? Number(text) : (text ?? value)];
   });
-  const { ok, lines } = await start(Object.fromEntries(given));
+  const { ok, ran, lines } = await start(Object.fromEntries(given));
   for (const line of lines) console.log(line);
-  console.log(ok ? 'ok' : 'NOT OK');
-  process.exitCode = ok ? 0 : 1;
+  // An option that is no number gives NaN, and a scenario in JavaScript can forget the count.
+  const hasRun = ran > 0;
+  if (!hasRun) console.log('Nothing was run. Check the options, and what the scenario needs.');
+  console.log(ok && hasRun ? 'ok' : 'NOT OK');
+  process.exitCode = ok && hasRun ? 0 : 1;
 }

@@ -8,6 +8,6 @@ export default stressScenario({
   options: { hours: 26 },
   async run({ hours }) {
     const alerts = await falseAlertsIn(hours);
-    return { ok: alerts === '', lines: [alerts] };
+    return { ok: alerts === '', ran: hours, lines: [alerts] };
   },
 });

@@ -52,6 +52,7 @@ export default stressScenario({
     ];
     return {
       ok: outcomes.every(([, { failure }]) => failure.length === 0),
+      ran: Math.min(...outcomes.map(([, { rounds }]) => rounds)),
       lines: tableLines(
         head,
         outcomes.map(([name, outcome]) => [name, ...cellsOf(outcome)]),

@@ -37,7 +37,7 @@ export default stressScenario({
       for (const [index, finding] of findings.slice(0, findingsShownMax).entries()) {
         lines.push(...findingLines(index < shrink ? await smallest(comparison, finding) : finding));
       }
-      return { ok: findings.length === 0, lines };
+      return { ok: findings.length === 0, ran: compared, lines };
     } finally {
       await comparison[Symbol.asyncDispose]();
     }

@@ -85,7 +85,11 @@ export default stressScenario({
   async run({ pods, seeds, ...load }) {
     if (missingForKubernetes.length > 0) {
       const missing = missingForKubernetes.join(', ');
-      return { ok: false, lines: [`This needs ${missing}: npm run setup says how to get them.`] };
+      return {
+        ok: false,
+        ran: 0,
+        lines: [`This needs ${missing}: npm run setup says how to get them.`],
+      };
     }
     // The control plane and the pods inherit it.
     if (process.getuid?.() === 0) setPriority(servingNice);
@@ -119,7 +123,11 @@ export default stressScenario({
       `The floor, pods without seeds that only start and listen: ${secondsOf(floor)}.`,
       ...(isGoalInReach ? [] : [`This machine cannot show the goal of ${formedMsMax} ms.`]),
     ];
-    return { ok: faults.length === 0, lines: [...faults, ...table, ...notes] };
+    return {
+      ok: faults.length === 0,
+      ran: outcomes.length * pods,
+      lines: [...faults, ...table, ...notes],
+    };
   },
 });
 

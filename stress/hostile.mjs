@@ -32,6 +32,7 @@ export default {
     );
     return {
       ok: bad.length === 0,
+      ran: results.length,
       lines: [
         '| attack | sent | counted | members failed | memory at most | ms |',
         '| --- | --- | --- | --- | --- | --- |',

@@ -40,7 +40,8 @@ export default stressScenario({
       for (const other of others) await other.join(first);
       const expected = expectedOf(members);
       const together = await untilAllSee(members, expected, agreementDeadlineMs);
-      if (together.differences.length > 0) return { ok: false, lines: together.differences };
+      if (together.differences.length > 0)
+        return { ok: false, ran: 0, lines: together.differences };
       console.log(`${nodes} agents see each other`);
 
       const dice = new Dice(seed);
@@ -58,6 +59,7 @@ export default stressScenario({
       const wronged = falselyFailed(alive, members.slice(0, untouched));
       return {
         ok: differences.length === 0 && wronged.length === 0,
+        ran: counts.kills,
         lines: [
           ...tableLines(
             [

@@ -69,6 +69,7 @@ export default {
     });
     return {
       ok: alive === nodes && snapshotBytes <= snapshotBytesMax && rows.every(({ ok }) => ok),
+      ran: journals.length,
       lines: [
         `${minutes} minutes of ${nodes} nodes, ${journals.length} samples; ${alive} of ${nodes} ran ` +
           `to the end; at most ${Math.max(...journals)} facts in a journal, ${snapshotBytes} bytes in a snapshot`,

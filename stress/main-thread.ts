@@ -34,7 +34,7 @@ export default stressScenario({
   async run({ seconds }) {
     const crew = new Crew();
     try {
-      return await trouble(crew, seconds * 1_000);
+      return { ...(await trouble(crew, seconds * 1_000)), ran: seconds };
     } finally {
       await crew[Symbol.asyncDispose]();
     }

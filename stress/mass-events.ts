@@ -17,13 +17,15 @@ export default stressScenario({
   async run({ nodes, owners, start, seed, stories }) {
     const names = stories.split(',').filter((name) => name !== '');
     const unknown = names.filter((name) => !Object.hasOwn(massEvents, name));
-    if (unknown.length > 0) return { ok: false, lines: [`No such story: ${unknown.join(', ')}.`] };
+    if (unknown.length > 0)
+      return { ok: false, ran: 0, lines: [`No such story: ${unknown.join(', ')}.`] };
     if (!['joining', 'settled'].includes(start))
-      return { ok: false, lines: ['--start is joining or settled.'] };
+      return { ok: false, ran: 0, lines: ['--start is joining or settled.'] };
     const fleet = new Fleet(nodes, seed, owners);
     print('start', start === 'settled' ? fleet.startSettled() : fleet.start());
     for (const name of names) print(name, massEvents[name as keyof typeof massEvents](fleet));
-    return { ok: true, lines: [] };
+    // The start is a story too.
+    return { ok: true, ran: nodes * (names.length + Number(start === 'joining')), lines: [] };
   },
 });
 

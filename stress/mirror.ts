@@ -16,7 +16,7 @@ import type { FolkmootAgent } from '../test/support/folkmoot-agent.ts';
 import { TcpGate } from '../test/support/tcp-gate.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
-import type { Report } from './support/scenario.ts';
+import type { Result } from './support/scenario.ts';
 
 const script = fileURLToPath(new URL('../dist/agent/main.js', import.meta.url));
 const cutMs = 5_000;
@@ -48,7 +48,7 @@ interface Course {
   readonly seed: number;
 }
 
-async function play(world: World, { minutes, everyMs, seed }: Course): Promise<Report> {
+async function play(world: World, { minutes, everyMs, seed }: Course): Promise<Result> {
   const dice = new Dice(seed);
   const counts = new Map<string, number>();
   const end = Date.now() + minutes * 60_000;
@@ -72,6 +72,7 @@ async function play(world: World, { minutes, everyMs, seed }: Course): Promise<R
   const { exitCode, text } = await world.compare();
   return {
     ok: exitCode === 0,
+    ran: counts.size,
     lines: [
       ...tableLines(['fault', 'times'], [...counts]),
       `The longest that a service was missing on the other side: ${world.longestGapMs} ms.`,

@@ -41,7 +41,11 @@ export default stressScenario({
     });
     const head = ['one after the other', 'sent', 'lost', 'p50', 'p99', 'at most'];
     const rows = [rowOf('events', events), rowOf('queries, with all answers', queries)];
-    return { ok: events.lost + queries.lost === 0, lines: tableLines(head, rows) };
+    return {
+      ok: events.lost + queries.lost === 0,
+      ran: events.all.length,
+      lines: tableLines(head, rows),
+    };
   },
 });
 

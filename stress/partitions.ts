@@ -14,7 +14,7 @@ import { newestPeer } from '../test/support/peer-records.ts';
 import type { Observer } from '../test/support/view.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
-import type { Report } from './support/scenario.ts';
+import type { Result } from './support/scenario.ts';
 import { untilAllSee } from './support/views.ts';
 import type { Agreement, Seer } from './support/views.ts';
 
@@ -55,13 +55,13 @@ interface Plan {
   readonly seed: number;
 }
 
-async function breakAndMend(network: Network, crew: Crew, plan: Plan): Promise<Report> {
+async function breakAndMend(network: Network, crew: Crew, plan: Plan): Promise<Result> {
   const { nodes, minutes, breakMsMax, seed } = plan;
   const observers = await startMembers(network, crew);
   const seers = observers.map(seerOf);
   const expected = new Map(observers.map(({ name, address }) => [name, `${address} alive`]));
   const first = await untilAllSee(seers, expected, agreementDeadlineMs);
-  if (first.differences.length > 0) return { ok: false, lines: first.differences };
+  if (first.differences.length > 0) return { ok: false, ran: 0, lines: first.differences };
   console.log(`${nodes} members see each other`);
 
   const dice = new Dice(seed);
@@ -80,7 +80,7 @@ async function breakAndMend(network: Network, crew: Crew, plan: Plan): Promise<R
     console.log(JSON.stringify(one));
     breaks.push(one);
   }
-  return { ok: !breaks.some(isBad), lines: table(breaks) };
+  return { ok: !breaks.some(isBad), ran: breaks.length, lines: table(breaks) };
 }
 
 function isBad({ agreement }: Break): boolean {

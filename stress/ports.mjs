@@ -35,6 +35,7 @@ export default {
     const { services } = options;
     return {
       ok: [...tried, ...scaled].every(({ ok }) => ok),
+      ran: tried.length + scaled.length,
       lines: [
         ...tableLines(
           ['trial', 'result', 'memory growth, MiB', 'longest stall, CPU ms', 'verdict'],

@@ -14,11 +14,13 @@ export default stressScenario({
   async run({ cuts, seed }) {
     const rows = [];
     let ok = true;
+    let ran = 0;
     for (const fileSystem of ['ext4', 'xfs'] as const) {
       for (const [subject, play] of Object.entries(subjects)) {
         let result = `skipped: it needs root, loop devices and mkfs.${fileSystem}`;
         try {
           if (canCutPower(fileSystem)) {
+            ran += cuts;
             result = `kept all ${await play({ fileSystem, cuts, seed })} confirmed changes`;
           }
         } catch (error) {
@@ -28,6 +30,6 @@ export default stressScenario({
         rows.push([subject, fileSystem, result]);
       }
     }
-    return { ok, lines: tableLines(['subject', 'file system', `after ${cuts} cuts`], rows) };
+    return { ok, ran, lines: tableLines(['subject', 'file system', `after ${cuts} cuts`], rows) };
   },
 });

@@ -28,6 +28,10 @@ export default stressScenario({
         Math.round((sorted[Math.ceil(share * all.length) - 1] ?? 0) / 1_000);
       return `${group}: ${all.length} stories, whole after ${at(0.9)} s (p90), ${at(0.99)} s (p99), ${at(1)} s (longest)`;
     });
-    return { ok: failures.length === 0, lines: [...rows.toSorted(), ...failures] };
+    return {
+      ok: failures.length === 0,
+      ran: [...times.values()].flat().length + failures.length,
+      lines: [...rows.toSorted(), ...failures],
+    };
   },
 });

@@ -59,6 +59,10 @@ export default stressScenario({
       lookUps.toFixed(2),
       dials,
     ];
-    return { ok: lookUps <= 1 && dials === 0, lines: tableLines(head, [row]) };
+    return {
+      ok: lookUps <= 1 && dials === 0,
+      ran: cluster.names.length,
+      lines: tableLines(head, [row]),
+    };
   },
 });

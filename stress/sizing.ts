@@ -58,6 +58,7 @@ export default stressScenario({
       ok: rows.every(
         ([value, expected]) => Math.max(value / expected, expected / value) <= tolerance,
       ),
+      ran: rows.length * seconds,
       lines: tableLines(['measured', 'table', 'of', 'members', 'instances'], rows),
     };
   },

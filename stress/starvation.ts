@@ -55,7 +55,11 @@ export default stressScenario({
         results.push(result);
       }
     }
-    return { ok: faults(results).length === 0, lines: [...table(results), ...faults(results)] };
+    return {
+      ok: faults(results).length === 0,
+      ran: results.length * stressed * seconds,
+      lines: [...table(results), ...faults(results)],
+    };
   },
 });
 

@@ -17,7 +17,7 @@ export default {
   async run({ others, runs }) {
     const alone = await measure(0, runs, 500);
     const among = await measure(others, runs, 1_000);
-    return { ok: alone.ok && among.ok, lines: [alone.line, among.line] };
+    return { ok: alone.ok && among.ok, ran: runs, lines: [alone.line, among.line] };
   },
 };
 

@@ -15,6 +15,8 @@ export default stressScenario({
       '--config=stress/timed/vitest.config.ts',
       only,
     ];
-    return { ok: spawnSync(process.execPath, args, { stdio: 'inherit' }).status === 0, lines: [] };
+    const ok = spawnSync(process.execPath, args, { stdio: 'inherit' }).status === 0;
+    // Vitest itself fails if `only` matches no file.
+    return { ok, ran: 1, lines: [] };
   },
 });

@@ -66,6 +66,7 @@ export default {
     const { packets, streams } = sim.traffic;
     return {
       ok: rows.every(({ ok }) => ok),
+      ran: hours,
       lines: [
         `${hours} virtual hours of ${nodes} nodes, one away every minute: ${packets} packets, ` +
           `${streams} streams, ${wallS.toFixed(0)} s of wall time`,

@@ -4,13 +4,18 @@ export interface StressScenario<Options extends Readonly<Record<string, number |
   readonly about: string;
   /** By name, with their defaults; `--name=value` on the command line. */
   readonly options: Options;
-  run(options: Options): Promise<Report>;
+  run(options: Options): Promise<Result>;
 }
 
 export interface Report {
   /** Whether all that it claims held. */
   readonly ok: boolean;
   readonly lines: readonly string[];
+}
+
+export interface Result extends Report {
+  /** How much it has run, in a unit of its own, such as scenes, faults or seconds. With nothing, it cannot pass. */
+  readonly ran: number;
 }
 
 /** Lets the compiler check a scenario by the options that it names itself. */
