@@ -1,4 +1,4 @@
-/** The parallel jobs of the CI workflow together run all that `.ci/run` runs. */
+/** The parallel jobs of the CI workflow together run all that `.ci/run` runs, also on the Node.js that is shipped. */
 
 import { readFileSync } from 'node:fs';
 
@@ -9,7 +9,15 @@ const root = new URL('../../../', import.meta.url);
 // The scripts that run before `npm ci` have no types.
 const { stages } = await import(new URL('scripts/test-stages.mjs', root).href);
 
+const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
+const { jobs } = parse(read('.github/workflows/ci.yml'));
+
+it('the CI workflow runs on each version of Node.js that the Docker image uses', () => {
+  const images = [...read('packaging/Dockerfile').matchAll(/^FROM (?:node:(\d+))?/gm)];
+  expect(images).not.toEqual([]);
+  for (const [, major] of images) expect(jobs.test.strategy.matrix.node).toContain(Number(major));
+});
+
 it('the CI workflow has a job for the checks, and one for each stage of the tests', () => {
-  const { jobs } = parse(readFileSync(new URL('.github/workflows/ci.yml', root), 'utf8'));
   expect(jobs.test.strategy.matrix.stage).toEqual(['checks', ...Object.keys(stages)]);
 });
