@@ -12,7 +12,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { blockWith } from '../../support/page-lines.ts';
 import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { folderUntil, makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
@@ -50,18 +50,7 @@ it.for(Object.entries(ways))(
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), '{}');
 
-    // The variables of the npm that runs the tests would point at this repository.
-    const own = Object.entries(process.env).filter(
-      ([name]) => !/^npm_(?:package|lifecycle|config_local)/.test(name),
-    );
-    await run('sh', ['-ec', commands.join('\n')], {
-      cwd: clone,
-      env: {
-        NODE_EXTRA_CA_CERTS: process.env['FOLKMOOT_TEST_CA_CERTS'],
-        ...Object.fromEntries(own),
-      },
-      maxBuffer: Infinity,
-    });
+    await shell(commands, clone);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const { stdout } = await run(join(project, 'node_modules/.bin/folkmoot'), ['version']);
     expect(stdout).toContain(version);
@@ -77,6 +66,39 @@ it.for(Object.entries(ways))(
     await waitFor(() => one.lines.includes(`member-leave server-${second}`));
   },
 );
+
+it("the README's install lines, and a later npm ci, work where npm refuses git URLs by default", async () => {
+  const folder = folderUntil(onTestFinished);
+  // A tiny repository stands in for the package, which takes minutes to build.
+  const manifests = { clone: '{ "name": "folkmoot", "version": "0.0.0" }', hello: '{}' };
+  for (const [name, manifest] of Object.entries(manifests)) {
+    mkdirSync(join(folder, name));
+    writeFileSync(join(folder, name, 'package.json'), manifest);
+  }
+  // The lines must not spoil a last line that has no line break.
+  writeFileSync(join(folder, 'hello/.npmrc'), 'offline=true');
+  // This gives npm 11 the default of npm 12.
+  writeFileSync(join(folder, 'defaults'), 'allow-git=none');
+  const commands = [
+    'export npm_config_globalconfig="$PWD/../defaults"',
+    ...ways['a git URL'],
+    'npm ci',
+  ];
+  await shell(commands, join(folder, 'clone'));
+  expect(existsSync(join(folder, 'hello/node_modules/folkmoot/package.json'))).toBe(true);
+});
+
+async function shell(commands: readonly (string | undefined)[], cwd: string): Promise<void> {
+  // The variables of the npm that runs the tests would point at this repository.
+  const own = Object.entries(process.env).filter(
+    ([name]) => !/^npm_(?:package|lifecycle|config_local)/.test(name),
+  );
+  await run('sh', ['-ec', commands.join('\n')], {
+    cwd,
+    env: { NODE_EXTRA_CA_CERTS: process.env['FOLKMOOT_TEST_CA_CERTS'], ...Object.fromEntries(own) },
+    maxBuffer: Infinity,
+  });
+}
 
 /** The first block from the section "Install" on. */
 function firstBlock(language: string): string {
