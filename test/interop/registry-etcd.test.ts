@@ -193,7 +193,8 @@ describeRegistry({
       });
       const mirror = begin('mirror');
       await waitFor(() => mirror.out.includes('Copies: 1'));
-      expect(await begin('compare').end()).toMatchObject({ exitCode: 0, err: '' });
+      const same = await begin('compare').end();
+      expect(same, same.out + mirror.out + mirror.err).toMatchObject({ exitCode: 0, err: '' });
       mirror.interrupt();
       expect(await mirror.end()).toMatchObject({ exitCode: 0, err: '' });
       expect(await etcd.read('folkmoot/copies/')).toEqual({});
