@@ -1,4 +1,4 @@
-/** A served server. A request for `/job` blocks its main thread until a file exists. */
+/** A served server in a zone of its own. A request for `/job` blocks its main thread until a file exists. */
 
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -12,6 +12,6 @@ const server = createServer(({ url }, response) => {
   if (url === '/job') while (!existsSync(doneFile)) Atomics.wait(cell, 0, 0, 20);
   response.end('ok');
 });
-const registry = await createRegistry(await createNode(options));
+const registry = await createRegistry(await createNode(options), { zone: options.name });
 const eventLoopCheck = { intervalMs: 100, eventLoop: { warningMs: 500, criticalMs: 500 } };
 await registry.serve('web', server.listen(0, '127.0.0.1'), { eventLoopCheck });

@@ -57,3 +57,23 @@ it('a blocked server leaves the list, but all are offered while all are blocked'
   await writeFile(doneFile, '');
   expect(await Promise.all(calls)).toEqual(['ok', 'ok', 'ok']);
 });
+
+it('a caller that prefers the zone of a hung server falls back to another zone', async () => {
+  await using crew = new Crew();
+  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  const registry = await createRegistry(caller);
+  for (const name of ['a', 'b']) {
+    const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false };
+    const args = [program, JSON.stringify({ options, doneFile: `${doneFile}-never` })];
+    crew.add(new Child({ command: process.execPath, args }));
+  }
+  const inZone = (zone: string) => registry.pick('web', { zone, healthy: false });
+  await waitFor(() => inZone('a')?.status === 'passing');
+  // The request fails when the test ends the server.
+  fetch(`http://127.0.0.1:${inZone('a')?.port}/job`).catch(() => undefined);
+  await waitFor(() => inZone('a')?.status === 'critical' && inZone('b')?.status === 'passing');
+
+  const chosen = registry.pick('web', { zone: 'a' }) ?? registry.pick('web');
+  expect(chosen?.zone).toBe('b');
+  expect(await (await fetch(`http://127.0.0.1:${chosen?.port}/`)).text()).toBe('ok');
+});
