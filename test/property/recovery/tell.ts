@@ -31,7 +31,7 @@ const reconnectMsPerServer = 10 * minuteMs;
 const steadyMs = 30_000;
 
 /** The kinds of steps that make the network lose no packet. */
-const lossless: ReadonlySet<string> = new Set(['stop', 'emit', 'call']);
+const lossless: ReadonlySet<string> = new Set(['stop', 'leave', 'emit', 'call']);
 
 export interface Outcome {
   /** The virtual time from the end of the faults until the cluster was whole. */
