@@ -27,11 +27,12 @@ const port = 7_000;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));
 
 /** Answers one JSON message on each connection. */
-function serve<Message>(answer: (message: Message) => unknown): void {
+function serve(answer: (message: never) => unknown): void {
   createServer((socket) => {
     socket.on('error', () => undefined);
-    socket.once('data', async (data) => {
-      socket.end(JSON.stringify((await answer(JSON.parse(String(data)))) ?? true));
+    socket.once('data', (data) => {
+      const answered = Promise.resolve(answer(JSON.parse(String(data)) as never));
+      void answered.then((value) => socket.end(JSON.stringify(value ?? true)));
     });
   }).listen(port);
 }
@@ -81,7 +82,7 @@ const unnoticedRestart: PlantedBug = {
     const { apps } = await played(schedule, (node) => {
       const keys = new Map<string, string>([[node.name, crypto.randomUUID()]]);
       const own = { name: node.name, key: keys.get(node.name)! };
-      serve<typeof own>(({ name, key }) => keys.set(name, key) && own);
+      serve(({ name, key }: typeof own) => keys.set(name, key) && own);
       node.follow(async ({ name }, signal) => {
         for (; !signal.aborted; await sleep(1_000)) {
           const answer = await ask<typeof own>(name, own);
@@ -107,7 +108,7 @@ const counterReset: PlantedBug = {
       // The bug: the version begins at 0 in each process, so the peers take the new reports for old ones.
       let own = { name: node.name, version: hasBug ? 0 : Date.now(), at: 0 };
       const reports = new Map([[node.name, own]]);
-      serve<typeof own>((report) => {
+      serve((report: typeof own) => {
         if (report.version > (reports.get(report.name)?.version ?? -1))
           reports.set(report.name, report);
       });
@@ -136,7 +137,7 @@ const lateWrite: PlantedBug = {
       const disk = disks.get(node.name);
       if (disk === undefined) setInterval(() => tellPeers(node, { at: Date.now() }, 3_000), 1_000);
       // The bug: a store takes each reading for the newest.
-      else serve<{ at: number }>(({ at }) => (hasBug || at > (disk.at(-1) ?? 0)) && disk.push(at));
+      else serve(({ at }: { at: number }) => (hasBug || at > (disk.at(-1) ?? 0)) && disk.push(at));
     });
     for (const disk of disks.values()) assertSorted(disk, 'a store went back to an older reading');
   },
@@ -163,7 +164,7 @@ const noResync: PlantedBug = {
     const cache = (): ReadonlySet<number> => {
       const kept = new Set<number>();
       let isFilled = false;
-      serve<{ from: number; items: number[] }>(({ from, items }) => {
+      serve(({ from, items }: { from: number; items: number[] }) => {
         for (const item of items) kept.add(item);
         return (isFilled ||= from === 0);
       });
@@ -194,12 +195,15 @@ const earlyConfirmation: PlantedBug = {
     };
     const cluster = await startCluster(schedule, ({ name }) => {
       const disk = disks.get(name);
-      if (disk === undefined) return void setInterval(write, 1_000);
+      if (disk === undefined) {
+        setInterval(() => void write(), 1_000);
+        return;
+      }
       const copy = async (record: string): Promise<void> => {
         while (!(await ask(name === 'log-1' ? 'log-2' : 'log-1', { record, isCopy: true })))
           await sleep(3_000);
       };
-      serve<{ record: string; isCopy?: true }>(async ({ record, isCopy }) => {
+      serve(async ({ record, isCopy }: { record: string; isCopy?: true }) => {
         disk.add(record);
         const copied = isCopy ? undefined : copy(record);
         // The bug: it confirms while only its memory knows that the copy is still to be made.
@@ -234,7 +238,7 @@ const oldLease: PlantedBug = {
       // The bug: the write does not depend on the epoch.
       if (hasBug || epoch === lease.epoch) writes.push(epoch);
     };
-    await played(schedule, ({ name }) => void setInterval(work, 1_000, name));
+    await played(schedule, ({ name }) => void setInterval(() => void work(name), 1_000));
     assertSorted(writes, 'a former owner wrote after its successor');
   },
 };
