@@ -166,13 +166,14 @@ export class Fleet {
       if (state === 'restarting') left.clear();
     });
     node.member$.subscribe(({ kind, members }) => {
-      for (const { name, incarnation } of members) {
+      for (const { name, incarnation, ip } of members) {
         const last = this.stopped.get(name);
         if (last === undefined || kind === 'member-reap') continue;
         if (left.has(last))
           this.revivals.push(`${node.name} reports ${kind} of ${name} after its leave`);
-        // A paused node can hear of an earlier process's leave this late.
-        if (kind === 'member-leave' && incarnation >= last.incarnation) left.add(last);
+        // The leave of an earlier process can come this late, to a paused node or after a quick restart.
+        const isOfLast = incarnation >= last.incarnation && ip === last.ip;
+        if (kind === 'member-leave' && isOfLast) left.add(last);
       }
     });
   }
