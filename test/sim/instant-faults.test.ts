@@ -23,7 +23,7 @@ it.each(['crashes', 'stops'])(
   },
 );
 
-it('a crash at any point of a start leaves no node, and the code of the server does not begin after it', async () => {
+it('a crash at any point of a start leaves no node, and runs none of the server’s code', async () => {
   let lateStarts = 0;
   let isDown = false;
   const cluster = await startCluster({ nodes: 2 }, () => void (lateStarts += Number(isDown)));
