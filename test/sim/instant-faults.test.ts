@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { Schedule, startCluster } from '../../src/testing/index.ts';
-import type { ServerCode } from '../../src/testing/index.ts';
+import type { ServerAction, ServerCode } from '../../src/testing/index.ts';
 
 async function played<App>(text: string, code: ServerCode<App>) {
   const schedule = Schedule.parse(text);
@@ -58,6 +58,19 @@ it('an action runs until it waits, and none of it runs after the crash that foll
   };
   await cluster.play(schedule, { write });
   expect(running).toEqual([true]);
+});
+
+it('a stop may refuse an action that has begun, but any other error of an action fails the test', async () => {
+  const schedule = Schedule.parse('3 servers; n1 is to tag; n1 stops; 10 s pass');
+  const play = async (tag: ServerAction<unknown>): Promise<void> =>
+    (await startCluster(schedule, () => null)).play(schedule, { tag });
+  const begun = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 1));
+  const tag: ServerAction<unknown> = (_, node) => node.setTags({ role: 'web' });
+  await play((app, node) => begun().then(() => tag(app, node)));
+  await expect(play(() => begun().then(() => Promise.reject(new Error('a bug'))))).rejects.toThrow(
+    'a bug',
+  );
+  await expect(play((app, node) => (void node.leave(), tag(app, node)))).rejects.toThrow('leaving');
 });
 
 it.each([
