@@ -1,6 +1,7 @@
 /** User code on simulated nodes has the API of a real node, runs in virtual time, and repeats exactly for a seed. */
 
 import { lookup } from 'node:dns/promises';
+import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
@@ -214,6 +215,16 @@ describe('a test of simulated servers', () => {
       if (node.name === 'n2') setTimeout(fail, 5_000);
     });
     await expect(cluster.run(60_000)).rejects.toThrow(/the code of n2 threw[^]*simulation: 9/);
+  });
+
+  it.each([
+    ['a rejection', () => void Promise.reject(new Error('nobody catches'))],
+    ['an error event', () => void new PassThrough().destroy(new Error('nobody catches'))],
+  ])('reports %s that nobody handles', async (_, fail) => {
+    const cluster = await startCluster({ nodes: 2 }, (node) => {
+      if (node.name === 'n2') setTimeout(fail, 5_000);
+    });
+    await expect(cluster.run(60_000)).rejects.toThrow('the code of n2 threw: nobody catches');
   });
 
   it('reports a wait that times out', async () => {
