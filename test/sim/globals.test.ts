@@ -1,5 +1,6 @@
 /** The simulator replaces the globals only while a server's code can run. */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, it, vi } from 'vitest';
 import { Deferred } from '../../src/model/deferred.ts';
 import { startCluster } from '../../src/testing/index.ts';
@@ -31,3 +32,18 @@ it('the simulator keeps a server in virtual time if the test wakes it between tw
   await cluster.until(rung.promise);
   expect(cluster.now - began).toBe(30_000);
 });
+
+it.each(['setTimeout', 'setInterval', 'setImmediate'] as const)(
+  'a callback of a simulated %s has its timer and its asynchronous context',
+  async (name) => {
+    const request = new AsyncLocalStorage<string>();
+    const seen = new Deferred<unknown[]>();
+    const cluster = await startCluster({ nodes: 1 }, () => undefined);
+    const timer = await cluster.call('n1', () =>
+      request.run('id', globalThis[name] as typeof setImmediate, function ring(this: unknown) {
+        seen.resolve([this, request.getStore()]);
+      }),
+    );
+    expect(await cluster.until(seen.promise)).toEqual([timer, 'id']);
+  },
+);

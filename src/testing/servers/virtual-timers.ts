@@ -1,10 +1,12 @@
 /** `setTimeout` and related functions for simulated processes. All other code gets the original functions. */
 
+import { AsyncResource } from 'node:async_hooks';
 import type * as TimersPromises from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 import { currentProcess } from './virtual-process.ts';
 import { virtualTimer } from './virtual-timer.ts';
+import type { VirtualTimer } from './virtual-timer.ts';
 
 type Call = (...args: unknown[]) => void;
 type Timers = Pick<
@@ -28,20 +30,20 @@ export function virtualTimers(
       (call: Call, ms?: number, ...args: unknown[]) => {
         const process = currentProcess();
         if (process === undefined) return setTimeout(call, ms, ...args);
-        return process.setTimer(() => call(...args), Number(ms));
+        return inContext(call, args, (ring) => process.setTimer(ring, Number(ms)));
       },
       { [promisify.custom]: (ms?: number, value?: unknown) => promises.setTimeout(ms, value) },
     ),
     setInterval: (call: Call, ms?: number, ...args: unknown[]) => {
       const process = currentProcess();
       if (process === undefined) return setInterval(call, ms, ...args);
-      return process.setTimer(() => call(...args), Number(ms), true);
+      return inContext(call, args, (ring) => process.setTimer(ring, Number(ms), true));
     },
     setImmediate: Object.assign(
       (call: Call, ...args: unknown[]) => {
         const process = currentProcess();
         if (process === undefined) return setImmediate(call, ...args);
-        return process.setImmediate(() => call(...args));
+        return inContext(call, args, (ring) => process.setImmediate(ring));
       },
       { [promisify.custom]: (value?: unknown) => promises.setImmediate(value) },
     ),
@@ -49,6 +51,17 @@ export function virtualTimers(
     clearInterval: clearing(before.clearInterval),
     clearImmediate: clearing(before.clearImmediate),
   };
+}
+
+/** As in Node.js, a callback has its timer as `this`, and the `AsyncLocalStorage` values of the code that set it. */
+function inContext(
+  call: Call,
+  args: unknown[],
+  start: (ring: () => void) => VirtualTimer,
+): VirtualTimer {
+  const context = new AsyncResource('VirtualTimer');
+  const timer = start(() => context.runInAsyncScope(call, timer, ...args));
+  return timer;
 }
 
 function clearing(before: (timer: never) => void) {
