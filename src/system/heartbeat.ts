@@ -23,8 +23,12 @@ export interface Workload {
 const heartbeats = new Set<Heartbeat>();
 let steps = 0;
 
-/** An object, so that the simulator can replace the method. */
+/** An object, so that the simulator can replace the methods. */
 export const thisThread = {
+  /** Sends `heartbeat` also when a server makes progress, until it is stopped. */
+  add(heartbeat: Heartbeat): void {
+    heartbeats.add(heartbeat);
+  },
   /** Called when a server begins or ends a request. */
   progressed(): void {
     steps += 1;
@@ -59,7 +63,7 @@ export class Heartbeat {
     this.#intervalMs = intervalMs;
     this.#send = send;
     this.#timer = setInterval(() => this.#beat(), intervalMs).unref();
-    heartbeats.add(this);
+    thisThread.add(this);
   }
 
   beatIfDue(): void {

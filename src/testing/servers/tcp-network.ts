@@ -1,6 +1,7 @@
 /** The TCP connections that the servers' own code opens. They use the same links as Folkmoot's traffic. */
 
 import { isIP } from 'node:net';
+import type { Socket } from 'node:net';
 
 import { formatAddress, parseIp, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
@@ -48,6 +49,8 @@ export function isLoopbackHost(host: string): boolean {
 const keyOf = (host: string): string => unmapIp(parseIp(host) ?? host.toLowerCase());
 
 export class TcpNetwork {
+  /** The sockets that have not emitted `close`. Those of a crashed process never do. */
+  readonly sockets = new Set<Socket>();
   readonly #cluster: Cluster;
   /** The machines by name and by IP address. */
   readonly #machines = new Map<string, TcpMachine>();

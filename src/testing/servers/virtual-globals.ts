@@ -102,9 +102,7 @@ function install(): void {
     globals.replace(promises, key, value);
   }
   globals.replace(dns, 'lookup', virtualLookUp(dns.lookup));
-  // Simulated code takes no time, so a simulated server is never busy.
-  const progressed = thisThread.progressed.bind(thisThread);
-  globals.replace(thisThread, 'progressed', () => (currentProcess() ? undefined : progressed()));
+  replaceThread();
   replaceUndiciTimers();
   replaceFakeMicrotasks();
   replaceClocks();
@@ -126,6 +124,15 @@ function replaceUncaughtErrors(): void {
     process.world.crashed(args[0]);
     return true;
   });
+}
+
+/** Simulated code takes no time, so a server is never busy. And the real thread must not keep or send its heartbeat. */
+function replaceThread(): void {
+  for (const [key, real] of Object.entries(thisThread)) {
+    globals.replace(thisThread, key, (...args: unknown[]) => {
+      if (currentProcess() === undefined) Reflect.apply(real, thisThread, args);
+    });
+  }
 }
 
 /** Jest's fake timers also hold back microtasks. Sinon, which makes the fakes, marks each with its `clock`. */

@@ -5,6 +5,8 @@
 
 import { Agent } from 'node:http';
 import type { ClientRequest } from 'node:http';
+import { createRequire } from 'node:module';
+import type { Socket } from 'node:net';
 
 import { currentProcess } from './virtual-process.ts';
 import type { VirtualProcess } from './virtual-process.ts';
@@ -20,6 +22,13 @@ export interface UndiciTimers {
   setFastTimeout(this: void, call: (arg: unknown) => void, ms: number, arg: unknown): unknown;
   clearFastTimeout(this: void, timer: unknown): void;
 }
+
+/** The part of `node:_http_common` that takes the parser from a closed connection. */
+interface HttpCommon {
+  freeParser(parser: unknown, request: null, socket: Socket): void;
+}
+
+const require = createRequire(import.meta.url);
 
 const agents = new WeakMap<VirtualProcess, Agent>();
 
@@ -37,6 +46,15 @@ export function virtualAddRequest(globalAgent: Agent): RequestTaker['addRequest'
     if (process?.world.tcp === undefined) return before(clientRequest, options);
     return (agentOf(process) as Agent & RequestTaker).addRequest(clientRequest, options);
   };
+}
+
+/**
+ * Node.js never collects the HTTP parser of an open connection, and the parser holds the whole cluster. Closing the
+ * socket would free it too, but would run the listeners of a process that has ended.
+ */
+export function freeHttpParser(socket: Socket): void {
+  const parser: unknown = Reflect.get(socket, 'parser');
+  if (parser) (require('node:_http_common') as HttpCommon).freeParser(parser, null, socket);
 }
 
 /** Undici runs all its timeouts on one shared timer, which would belong to the first process that needs it. */
