@@ -7,10 +7,11 @@ import { createHook } from 'node:async_hooks';
 import { promiseHooks } from 'node:v8';
 
 import { builtIns } from '../../system/built-ins/modules.ts';
+import { microtasksDone } from './microtasks-done.ts';
+import { forgetRealResources, watchRealResources } from './real-resources.ts';
 import { installGlobals, restoreGlobals, restoreImports } from './virtual-globals.ts';
 import { currentProcess, outsideProcesses } from './virtual-process.ts';
 
-const { scheduler } = builtIns.timersPromises;
 const { setTimeout: realTimeout, clearTimeout: realClear } = builtIns.timers;
 
 /** How long the hooks of {@link watchForServerCode} stay on. They slow down every promise. */
@@ -19,16 +20,12 @@ const watchMs = 20;
 let users = 0;
 let endWatch: (() => void) | undefined;
 
-/** Resolves when all pending microtasks and `nextTick` callbacks have run. No test runner fakes `scheduler.yield`. */
-export function microtasksDone(): Promise<void> {
-  return scheduler.yield();
-}
-
 /** Keeps the virtual globals installed. Each call needs a matching call of {@link releaseGlobals}. */
 export function holdGlobals(): void {
   users += 1;
   endWatch?.();
   installGlobals();
+  watchRealResources();
 }
 
 export function releaseGlobals(): void {
@@ -43,7 +40,7 @@ export function releaseGlobals(): void {
 /** Keeps the virtual globals installed until the running code has finished or waits. */
 export function holdGlobalsForTurn(): void {
   holdGlobals();
-  void microtasksDone().then(releaseGlobals); // Never rejects.
+  outsideProcesses(() => void microtasksDone().then(releaseGlobals)); // Never rejects.
 }
 
 /** A server can also run between two waits: when the test resolves a promise for it, or when its real I/O ends. */
@@ -56,6 +53,7 @@ function watchForServerCode(): void {
   const timer = realTimeout(() => {
     endWatch?.();
     restoreImports();
+    forgetRealResources();
   }, watchMs).unref();
   endWatch = () => {
     endWatch = undefined;

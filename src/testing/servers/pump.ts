@@ -1,12 +1,10 @@
 /** Advances virtual time while a test is waiting. Time never advances while a server still has code to run. */
 
 import type { Cluster } from '../cluster.ts';
-import {
-  holdGlobals,
-  holdGlobalsForTurn,
-  microtasksDone,
-  releaseGlobals,
-} from './globals-lifetime.ts';
+import { holdGlobals, holdGlobalsForTurn, releaseGlobals } from './globals-lifetime.ts';
+import { microtasksDone } from './microtasks-done.ts';
+import { PoolWork } from './pool-work.ts';
+import { outsideProcesses } from './virtual-process.ts';
 
 interface Waiter {
   /** The virtual time at which the test stops waiting. */
@@ -17,6 +15,7 @@ interface Waiter {
 }
 
 export class Pump {
+  readonly poolWork: PoolWork;
   readonly #cluster: Cluster;
   /** Called whenever a server has executed some code. An error from this function rejects all pending waits. */
   readonly #check: () => void;
@@ -24,7 +23,8 @@ export class Pump {
   #hasRun = false;
   #isPumping = false;
 
-  constructor(cluster: Cluster, check: () => void) {
+  constructor(cluster: Cluster, check: () => void, { waitForIo = false } = {}) {
+    this.poolWork = new PoolWork(waitForIo);
     this.#cluster = cluster;
     this.#check = check;
   }
@@ -40,7 +40,8 @@ export class Pump {
   wait(end: number, isDone: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiters.add({ end, isDone, resolve, reject });
-      if (!this.#isPumping) void this.#pump(); // Never rejects: `#pump` passes errors to the waiters.
+      // Never rejects: `#pump` passes errors to the waiters.
+      if (!this.#isPumping) outsideProcesses(() => void this.#pump());
     });
   }
 
@@ -69,6 +70,7 @@ export class Pump {
     while (this.#hasRun) {
       this.#hasRun = false;
       await microtasksDone();
+      if (this.poolWork.isPending) await this.poolWork.done((why) => this.#cluster.fail(why));
       this.#check();
     }
   }

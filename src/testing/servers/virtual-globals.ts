@@ -63,6 +63,10 @@ export function installGlobals(): void {
   syncBuiltinESMExports();
 }
 
+export function areGlobalsInstalled(): boolean {
+  return !globals.isEmpty;
+}
+
 /** Restores all but the named imports of ES modules, which cost far more, and which no test can replace. */
 export function restoreGlobals(): void {
   globals.putBack();
