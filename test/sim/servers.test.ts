@@ -227,6 +227,28 @@ describe('a test of simulated servers', () => {
     await expect(cluster.run(60_000)).rejects.toThrow('the code of n2 threw: nobody catches');
   });
 
+  it('leaves an error to the listeners of the process if no wait can report it', async () => {
+    const cluster = await startCluster({ nodes: 1 }, () => undefined);
+    const seen = new Promise((resolve) => process.once('unhandledRejection', resolve));
+    void cluster.node('n1').setTags({ large: 'x'.repeat(5_000) });
+    expect(await seen).toBeInstanceOf(Error);
+  });
+
+  it.each(['on', 'addListener', 'prependListener'] as const)(
+    'goes on after an error if one server has called process.%s',
+    async (add) => {
+      const seen: unknown[] = [];
+      const listener = (error: unknown): void => void seen.push(error);
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        if (node.name === 'n1')
+          (process as NodeJS.EventEmitter)[add]('unhandledRejection', listener);
+        setTimeout(() => void Promise.reject(new Error('logged')), 5_000);
+      });
+      await cluster.run(10_000).finally(() => process.off('unhandledRejection', listener));
+      expect(seen).toHaveLength(2);
+    },
+  );
+
   it('reports a wait that times out', async () => {
     const never = new Promise(() => undefined);
     const start = startCluster({ nodes: 2 }, () => never);

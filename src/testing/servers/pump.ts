@@ -29,6 +29,10 @@ export class Pump {
     this.#check = check;
   }
 
+  get isPumping(): boolean {
+    return this.#isPumping;
+  }
+
   /** Called when a server is about to run code. Virtual time does not advance until that code finishes or waits. */
   running(): void {
     this.#hasRun = true;

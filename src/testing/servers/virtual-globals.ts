@@ -15,9 +15,10 @@ import type * as TimersPromises from 'node:timers/promises';
 import type { Random } from '../../model/random.ts';
 import { randomInteger } from '../../model/random.ts';
 import { nextTick } from '../../system/next-turn.ts';
-import { builtIns, realProcess } from '../../system/built-ins/modules.ts';
+import { builtIns } from '../../system/built-ins/modules.ts';
 import { thisThread } from '../../system/heartbeat.ts';
 import { ReplacedProperties } from './replaced-properties.ts';
+import { replaceUncaughtErrors } from './uncaught-errors.ts';
 import {
   virtualAbortTimeout,
   virtualDate,
@@ -112,22 +113,7 @@ function install(): void {
   replaceClocks();
   replaceRandom();
   replaceSockets();
-  replaceUncaughtErrors();
-}
-
-/**
- * An error that would end a real process fails the run. As a further listener, the simulator would come too late: the
- * test runner's listener ends the test, before fast-check can shrink and print the schedule.
- */
-function replaceUncaughtErrors(): void {
-  const before = Reflect.get(realProcess, 'emit') as (...args: unknown[]) => boolean;
-  globals.replace(realProcess, 'emit', (event: unknown, ...args: unknown[]): boolean => {
-    const isFatal = event === 'uncaughtException' || event === 'unhandledRejection';
-    const process = isFatal ? currentProcess() : undefined;
-    if (process === undefined) return before.call(realProcess, event, ...args);
-    process.world.crashed(args[0]);
-    return true;
-  });
+  replaceUncaughtErrors(globals);
 }
 
 /** Simulated code takes no time, so a server is never busy. And the real thread must not keep or send its heartbeat. */
