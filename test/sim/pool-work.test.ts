@@ -3,8 +3,10 @@
 import { scrypt, scryptSync, subtle } from 'node:crypto';
 import { stat } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { devNull } from 'node:os';
 import { promisify } from 'node:util';
 import { createGunzip, gunzip, gzip, gzipSync } from 'node:zlib';
+import { destination, pino } from 'pino';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
@@ -28,6 +30,13 @@ it.each<[string, () => unknown]>([
   const began = cluster.now;
   await cluster.call('n1', work);
   expect(cluster.now).toBe(began);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it('without waitForIo, the simulator does not warn of the lines that pino writes', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  await cluster.call('n1', () => pino(destination({ dest: devNull, sync: false })).info('hello'));
   expect(warn).not.toHaveBeenCalled();
 });
 

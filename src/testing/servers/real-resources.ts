@@ -34,9 +34,14 @@ function created(id: number, type: string, _trigger: number, resource: object): 
   if (work === undefined) return;
   if (type === 'Immediate' && work.isAwaited) waitOneTurn(work);
   if (type === 'Timeout' || type === 'Immediate') warnOfRealTimer(created);
-  else if (fileRequests.has(type)) began(id, work);
+  else if (fileRequests.has(type) && (work.isAwaited || !isOfLogger())) began(id, work);
   else if (type === 'ZLIB') watchMethod(resource, 'write', () => began(id, work));
   else if (cryptoJob.test(type)) watchMethod(resource, 'run', () => began(id, work));
+}
+
+/** pino writes even to standard output in the thread pool. No server waits for that, so the run stays repeatable. */
+function isOfLogger(): boolean {
+  return String(new Error('stack').stack).includes('sonic-boom');
 }
 
 /**

@@ -37,6 +37,11 @@ import { virtualTimersPromises } from './virtual-timers-promises.ts';
 
 /** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
 const require = createRequire(import.meta.url);
+// Jest fails if `require` is called after the last test, when a server's real I/O may still end.
+const timers = require('node:timers') as typeof Timers;
+const promises = require('node:timers/promises') as typeof TimersPromises;
+const dns = require('node:dns/promises') as typeof Dns;
+const crypto = require('node:crypto') as typeof Crypto;
 
 /** Also matches a copy that is installed under an alias, such as `undici-8`. */
 const undiciTimersPath = /[\\/]undici[^\\/]*[\\/]lib[\\/]util[\\/]timers\.js$/;
@@ -56,8 +61,8 @@ export function installGlobals(): void {
   if (!globals.isEmpty) return;
   if (imported.length > 0) return install();
   imported = [
-    [require('node:timers') as object, { ...builtIns.timers }],
-    [require('node:timers/promises') as object, { ...builtIns.timersPromises }],
+    [timers, { ...builtIns.timers }],
+    [promises, { ...builtIns.timersPromises }],
   ];
   undiciTimers = findUndiciTimers();
   install();
@@ -92,9 +97,6 @@ function fakedExports(): readonly (readonly [module: object, key: string, origin
 }
 
 function install(): void {
-  const timers = require('node:timers') as typeof Timers;
-  const promises = require('node:timers/promises') as typeof TimersPromises;
-  const dns = require('node:dns/promises') as typeof Dns;
   const ofModule = virtualTimers(timers, promises);
   for (const [key, value] of Object.entries(virtualTimers(globalThis, promises))) {
     const isSame = Reflect.get(timers, key) === Reflect.get(globalThis, key);
@@ -168,9 +170,9 @@ function findUndiciTimers(): readonly UndiciTimers[] {
 }
 
 function replaceUndiciTimers(): void {
-  for (const timers of undiciTimers) {
-    for (const [key, value] of Object.entries(virtualUndiciTimers(timers))) {
-      globals.replace(timers, key, value);
+  for (const copy of undiciTimers) {
+    for (const [key, value] of Object.entries(virtualUndiciTimers(copy))) {
+      globals.replace(copy, key, value);
     }
   }
 }
@@ -191,7 +193,6 @@ function replaceClocks(): void {
 }
 
 function replaceRandom(): void {
-  const crypto = require('node:crypto') as typeof Crypto;
   const { random } = Math;
   const { randomUUID } = crypto;
   globals.replace(Math, 'random', () => (currentProcess()?.random ?? random)());

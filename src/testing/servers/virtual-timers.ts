@@ -53,13 +53,20 @@ export function virtualTimers(
   };
 }
 
+class TimerContext extends AsyncResource {
+  /** Without this, Jest and Vitest would report a virtual timer as a leak. */
+  hasRef(): boolean {
+    return false;
+  }
+}
+
 /** As in Node.js, a callback has its timer as `this`, and the `AsyncLocalStorage` values of the code that set it. */
 function inContext(
   call: Call,
   args: unknown[],
   start: (ring: () => void) => VirtualTimer,
 ): VirtualTimer {
-  const context = new AsyncResource('VirtualTimer');
+  const context = new TimerContext('VirtualTimer');
   const timer = start(() => context.runInAsyncScope(call, timer, ...args));
   return timer;
 }
