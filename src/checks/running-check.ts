@@ -5,7 +5,11 @@ import type { ActorRefFrom, SnapshotFrom } from 'xstate';
 
 import { checkMachine, statusOfCheck } from '../machines/check-machine.ts';
 import type { CheckMachineInput } from '../machines/check-machine-input.ts';
-import type { CheckOutcome, CheckRunInput } from '../machines/check-machine.ts';
+import type {
+  CheckMachineContext,
+  CheckOutcome,
+  CheckRunInput,
+} from '../machines/check-machine.ts';
 import { isFrom } from '../model/check-kinds.ts';
 import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts';
 import { checkTimeMsMax, summaryOf } from './check-spec.ts';
@@ -74,6 +78,7 @@ export class RunningCheck {
   readonly spec: CheckSpec;
   /** Whether the check is critical, but overload can still explain that. */
   isLate = false;
+  /** Whether the latest change came from the check's first result. The history does not count that as a change. */
   isFirstResult = false;
   readonly #options: RunningCheckOptions;
   readonly #actor: ActorRefFrom<typeof checkMachine>;
@@ -260,35 +265,61 @@ export class RunningCheck {
     return running.then(({ status, output }) => ({ status, output: clipped(output) }));
   }
 
+  /** Derives the check's status from the machine's verdict, and reports it if it has changed. */
   #saw(snapshot: SnapshotFrom<typeof checkMachine>): void {
+    const { context } = snapshot;
     const now = this.#options.now();
-    const { last, hasPassed } = snapshot.context;
-    const isOfLoop = this.spec.probe.kind === 'event-loop';
-    const isTimeout = last?.status === 'critical' && timeoutOutput.test(last.output);
-    if (snapshot.context.results !== this.#results) {
-      this.#results = snapshot.context.results;
-      if (snapshot.context.ttlMs !== undefined) this.#ranAt = now;
-      this.#tookMs = now - (this.#ranAt ?? now);
-      if (!isTimeout && !(isOfLoop && last?.status === 'critical')) this.#answeredAt = now;
-    }
     const verdict = statusOfCheck(snapshot);
-    if (last?.status === 'critical') this.#hasOnlyTimeouts &&= isTimeout;
-    else if (verdict !== 'critical') this.#hasOnlyTimeouts = true;
-    const isHung = now - this.#statusSince >= this.#lateMsMax || this.#overloadLeftMs <= 0;
-    if (verdict === 'critical' && isHung) this.#hasOnlyTimeouts = false;
-    const [wasInPanicMode, wasLate] = [this.#isInPanicMode, this.isLate];
-    const mayBeBusy = isOfLoop ? hasPassed && this.#overloadLeftMs > 0 : this.#hasOnlyTimeouts;
-    this.isLate = verdict === 'critical' && mayBeBusy;
-    this.#isInPanicMode = verdict === 'critical' && this.#hasOnlyTimeouts && this.#isNeeded;
-    this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
+    const isCritical = verdict === 'critical';
+    if (context.results !== this.#results) this.#noteResult(context, now);
+    this.#hasOnlyTimeouts = this.#stillHasOnlyTimeouts(context.last, verdict, now);
+    this.#criticalSince = isCritical ? (this.#criticalSince ?? now) : undefined;
+
+    const wasLate = this.isLate;
+    this.isLate = isCritical && this.#mayBeOverloaded(context);
+    const wasInPanicMode = this.#isInPanicMode;
+    this.#isInPanicMode = isCritical && this.#hasOnlyTimeouts && this.#isNeeded;
     const status = this.#isInPanicMode ? 'warning' : verdict;
-    if (verdict === 'critical' && this.#isInPanicMode !== wasInPanicMode)
+    // The machine's verdict stays the same when panic mode begins or ends, so the machine does not report that.
+    if (isCritical && this.#isInPanicMode !== wasInPanicMode)
       this.#options.judged({ ...this.latest, status });
+
+    // `isLate` is published too, as a remark in the check's notes.
     if (status === this.#status && this.isLate === wasLate) return;
     this.isFirstResult = this.#results === 1;
     this.#status = status;
     this.#statusSince = now;
     this.#options.changed(this);
+  }
+
+  #noteResult({ results, last, ttlMs }: CheckMachineContext, now: number): void {
+    this.#results = results;
+    // A check with a TTL has no runs, so a report counts as one.
+    if (ttlMs !== undefined) this.#ranAt = now;
+    this.#tookMs = now - (this.#ranAt ?? now);
+    const isBlocked = this.#watchesEventLoop && last?.status === 'critical';
+    if (!isTimeout(last) && !isBlocked) this.#answeredAt = now;
+  }
+
+  #stillHasOnlyTimeouts(
+    last: CheckOutcome | undefined,
+    verdict: CheckStatus,
+    now: number,
+  ): boolean {
+    const isHung = now - this.#statusSince >= this.#lateMsMax || this.#overloadLeftMs <= 0;
+    if (verdict === 'critical' && isHung) return false;
+    if (last?.status === 'critical') return this.#hasOnlyTimeouts && isTimeout(last);
+    // A good result begins the count anew, but only once the check is back in service.
+    return verdict !== 'critical' || this.#hasOnlyTimeouts;
+  }
+
+  /** Whether overload can explain a critical verdict. An event-loop check does not time out, but finds the loop blocked. */
+  #mayBeOverloaded({ hasPassed }: CheckMachineContext): boolean {
+    return this.#watchesEventLoop ? hasPassed && this.#overloadLeftMs > 0 : this.#hasOnlyTimeouts;
+  }
+
+  get #watchesEventLoop(): boolean {
+    return this.spec.probe.kind === 'event-loop';
   }
 
   /**
@@ -311,6 +342,10 @@ export class RunningCheck {
     const now = this.#options.now();
     this.#options.expired(now - (this.#criticalSince ?? now));
   }
+}
+
+function isTimeout(outcome: CheckOutcome | undefined): boolean {
+  return outcome?.status === 'critical' && timeoutOutput.test(outcome.output);
 }
 
 function inputOf({

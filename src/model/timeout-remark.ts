@@ -5,15 +5,21 @@
 
 import type { CheckSummary } from './service.ts';
 
-const [timedOut, blocked] = ['(timed out)', '(blocked)'];
+const timedOut = '(timed out)';
+const blocked = '(blocked)';
 
 export function withTimeoutRemark(check: CheckSummary): CheckSummary {
   const remark = check.kind === 'event-loop' ? blocked : timedOut;
   return { ...check, notes: check.notes === undefined ? remark : `${check.notes} ${remark}` };
 }
 
-export function hasTimeoutRemark(check: CheckSummary, status = check.status): boolean {
-  return check.status === status && check.notes?.endsWith(timedOut) === true;
+export function hasTimeoutRemark({ notes }: CheckSummary): boolean {
+  return notes?.endsWith(timedOut) === true;
+}
+
+/** Whether a check has timed out, but shows `warning` because its instance is needed. */
+export function isKeptDespiteTimeout(check: CheckSummary): boolean {
+  return check.status === 'warning' && hasTimeoutRemark(check);
 }
 
 export function hasBlockedRemark({ kind, notes }: CheckSummary): boolean {

@@ -68,7 +68,7 @@ export class PreparedQuery {
       key === undefined
         ? this.#request
         : { ...this.#request, strategy: 'rendezvous', near: undefined, key };
-    const { fit, fitCount, others } = ranked(this.listed, request, this.#target.offersBlocked());
+    const { fit, fitCount, others } = ranked(this.#target, request);
     const context = orderContext(this.#target.service, request, fit, this.#tools);
     let left = Math.max(fitCount, request.minHealthy);
     for (const level of left > fitCount ? [...fit, ...others()] : fit) {
@@ -84,7 +84,7 @@ export class PreparedQuery {
     const listed = this.#target.read();
     if (listed === this.#listed) return;
     const { minHealthy } = this.#request;
-    const { fit, fitCount, others } = ranked(listed, this.#request, this.#target.offersBlocked());
+    const { fit, fitCount, others } = ranked(this.#target, this.#request);
     const levels = minHealthy > fitCount ? [...fit, ...others()] : fit;
     this.#listed = listed;
     this.#instances = new Array<ServiceInstance>().concat(...levels);

@@ -14,10 +14,13 @@ import type { RegistryView } from '../registry-parts.ts';
 import type { Registrations } from './registrations.ts';
 
 /** The instances of a service that matter here. Every server keeps them, so a change must not read the whole service. */
-type Groups = Readonly<Record<'own' | 'serving' | 'healthy', Set<ServiceInstance>>> & {
-  /** Whether the last healthy instance was lost by a timeout. It is critical if the others timed out at that moment. */
-  isOverload?: boolean;
-};
+interface Groups {
+  readonly own: Set<ServiceInstance>;
+  readonly serving: Set<ServiceInstance>;
+  readonly healthy: Set<ServiceInstance>;
+  /** Whether the instance that left `healthy` last did so by a timeout, and not by a crash, a stop or another failure. */
+  wasLastLossTimeout: boolean;
+}
 
 export function followPanicThreshold(
   self: string,
@@ -38,21 +41,29 @@ export function followPanicThreshold(
       let groups = followed.get(service);
       if (groups === undefined) {
         if (service === nodeRecordService || !changes.some(({ now }) => isOwn(now))) continue;
-        groups = { own: new Set(), serving: new Set(), healthy: new Set() };
+        groups = {
+          own: new Set(),
+          serving: new Set(),
+          healthy: new Set(),
+          wasLastLossTimeout: false,
+        };
         followed.set(service, groups);
         for (const instance of view.index.instancesOf(service)) add(groups, instance);
       }
       const { own, serving, healthy } = groups;
       for (const { before, now } of changes) {
-        if (before !== undefined && healthy.has(before))
-          groups.isOverload = now?.checks.some((check) => hasTimeoutRemark(check)) === true;
-        if (before !== undefined) for (const group of [own, serving, healthy]) group.delete(before);
+        if (before !== undefined) {
+          if (healthy.has(before))
+            groups.wasLastLossTimeout = now?.checks.some(hasTimeoutRemark) === true;
+          for (const group of [own, serving, healthy]) group.delete(before);
+        }
         if (now !== undefined) add(groups, now);
       }
       if (own.size === 0) followed.delete(service);
       for (const instance of own) {
         const others = healthy.size - Number(healthy.has(instance));
-        const mayServe = instance.status !== 'critical' || groups.isOverload === true;
+        // An instance that is out already returns only under overload. A hung one must not replace one that crashed.
+        const mayServe = instance.status !== 'critical' || groups.wasLastLossTimeout;
         // Without a second instance that takes requests, nothing tells overload from a hang.
         registrations.setNeeded(instance.id, serving.size > 1 && others === 0 && mayServe);
       }

@@ -35,6 +35,12 @@ const toolsWith = (): ResolveTools => ({
   coordinates: () => new Map(),
 });
 
+const logOf = (instances: readonly ServiceInstance[]) => ({
+  service: 'log',
+  read: () => instances,
+  offersBlocked: () => false,
+});
+
 const firstOfResolve = (...call: Parameters<typeof resolve>) => resolve(...call)[0];
 
 /** How often each node comes first in `draws` calls. */
@@ -65,7 +71,7 @@ describe('pick agrees with the first result of resolve, and returns', () => {
     const given = { minHealthy: 0, ...options };
     for (const first of [pick, firstOfResolve]) {
       const tools = toolsWith();
-      const found = shares(() => first('log', instances, given, tools));
+      const found = shares(() => first(logOf(instances), given, tools));
       expect(Object.keys(found).sort()).toEqual(Object.keys(expected));
       for (const [node, share] of Object.entries(expected)) {
         expect(found[node]).toBeCloseTo(share, 1);
@@ -76,30 +82,30 @@ describe('pick agrees with the first result of resolve, and returns', () => {
   it('the same instance for a key', () => {
     for (const key of ['x', 'y', 'z', 'user-7']) {
       const given = { minHealthy: 0, key };
-      const all = resolve('log', instances, given, toolsWith());
-      expect(pick('log', instances, given, toolsWith())).toBe(all[0]);
+      const all = resolve(logOf(instances), given, toolsWith());
+      expect(pick(logOf(instances), given, toolsWith())).toBe(all[0]);
     }
   });
 
   it('an unhealthy instance only if minHealthy asks for it', () => {
     const ill = [instance('e', { status: 'critical' }), instance('f', { mode: 'draining' })];
-    expect(pick('log', ill, { minHealthy: 0 }, toolsWith())).toBeUndefined();
-    expect(pick('log', ill, { minHealthy: 1 }, toolsWith())).toMatchObject({ node: 'e' });
-    expect(resolve('log', ill, { minHealthy: 2 }, toolsWith())).toHaveLength(1);
+    expect(pick(logOf(ill), { minHealthy: 0 }, toolsWith())).toBeUndefined();
+    expect(pick(logOf(ill), { minHealthy: 1 }, toolsWith())).toMatchObject({ node: 'e' });
+    expect(resolve(logOf(ill), { minHealthy: 2 }, toolsWith())).toHaveLength(1);
   });
 
   it('an instance even if the sum of fractional weights is rounded', () => {
     const fractions = [0.1, 0.2, 0.3].map((weight) => instance(`w-${weight}`, { weight }));
     const tools = { ...toolsWith(), random: () => 1 - 2 ** -53 };
     const given = { minHealthy: 0, strategy: 'weighted' } as const;
-    expect(pick('log', fractions, given, tools)).toMatchObject({ node: 'w-0.3' });
+    expect(pick(logOf(fractions), given, tools)).toMatchObject({ node: 'w-0.3' });
   });
 
   it('any instance if all weights are zero', () => {
     const weightless = ['a', 'b'].map((node) => instance(node, { weight: 0 }));
     const tools = toolsWith();
     const given = { minHealthy: 0, strategy: 'weighted' } as const;
-    const found = shares(() => pick('log', weightless, given, tools));
+    const found = shares(() => pick(logOf(weightless), given, tools));
     expect(found['a']).toBeCloseTo(0.5, 1);
   });
 });
