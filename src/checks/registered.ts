@@ -74,11 +74,12 @@ export class Registered {
 
   /** Returns a function that brings back the earlier mode, with its age. */
   setMode(state: ModeState): () => void {
-    const [before, mode] = [this.#state, this.#log?.mode];
+    const stateBefore = this.#state;
+    const periodBefore = this.#log?.mode;
     this.#state = state;
     return () => {
-      this.#state = before;
-      if (this.#log && mode) this.#log = { ...this.#log, mode };
+      this.#state = stateBefore;
+      if (this.#log && periodBefore) this.#log = { ...this.#log, mode: periodBefore };
     };
   }
 

@@ -40,7 +40,9 @@ export function nextLog(
   const checks = record.checks.map(({ name, status }): CheckLog => {
     const known = log.checks.find((check) => check.name === name) ?? { name, changes: [] };
     if (known.changes[0]?.status === status) return known;
-    const earlier = known.changes.length === 1 && isFirstResult(name) ? [] : known.changes;
+    // The first result replaces the initial status, which no run has found.
+    const replacesInitial = known.changes.length === 1 && isFirstResult(name);
+    const earlier = replacesInitial ? [] : known.changes;
     return { name, changes: [{ status, at: now }, ...earlier].slice(0, statusChangesMax) };
   });
   return {

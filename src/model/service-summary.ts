@@ -111,10 +111,11 @@ export function troublesText<T extends Summarised>(
 
 /** Ranks the problem of an instance, from 0 for the worst. Planned absences come after all faults. */
 function troubleRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): number {
-  const isServing = mode === 'serving';
-  const has = (status: string): boolean =>
-    isServing && (nodeHealth === status || checks.some((check) => check.status === status));
-  return [nodeStatus === 'failed', has('critical'), has('warning'), isServing, true].indexOf(true);
+  if (nodeStatus === 'failed') return 0;
+  if (mode !== 'serving') return 4;
+  const statuses = new Set([nodeHealth, ...checks.map(({ status }) => status)]);
+  if (statuses.has('critical')) return 1;
+  return statuses.has('warning') ? 2 : 3;
 }
 
 function hasNoFault(instance: Summarised): boolean {

@@ -9,7 +9,6 @@ import type { CheckOutput, CheckStatus } from './service.ts';
 export const statusChangesMax = 32;
 
 const recentMs = 600_000;
-const units = ['d', 'h', 'min', 's'];
 
 export interface StatusChange {
   /** The status that the check got. */
@@ -44,13 +43,17 @@ export function troubleAgeMs(
 /** Formats an age in at most two units, such as `4 min 12 s`. The least is `1 s`. */
 export function formatAge(ageMs: number): string {
   const seconds = Math.max(1, Math.round(ageMs / 1_000));
-  const counts = [seconds / 86_400, (seconds / 3_600) % 24, (seconds / 60) % 60, seconds % 60];
-  const parts = counts.map((count, at) => (count < 1 ? '' : `${Math.floor(count)} ${units[at]}`));
-  const first = parts.findIndex(Boolean);
-  return parts
-    .slice(first, first + 2)
-    .join(' ')
-    .trimEnd();
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(minutes / 60);
+  const days = Math.floor(hours / 24);
+  if (days > 0) return withRest(`${days} d`, hours % 24, 'h');
+  if (hours > 0) return withRest(`${hours} h`, minutes % 60, 'min');
+  if (minutes > 0) return withRest(`${minutes} min`, seconds % 60, 's');
+  return `${seconds} s`;
+}
+
+function withRest(whole: string, rest: number, unit: string): string {
+  return rest === 0 ? whole : `${whole} ${rest} ${unit}`;
 }
 
 /** Says how often a check has changed lately, or `''`. The count covers only the time since its oldest known status. */

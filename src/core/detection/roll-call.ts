@@ -130,8 +130,11 @@ export class RollCall {
       ? sample(ctx.roster.names, sampleMembers, ctx.random, isAsked)
       : this.#takeUnasked(ctx).filter(isAsked);
     const last = this.#lastHeard;
-    if (last !== undefined && isAsked(last) && !names.includes(last))
-      names[isSample ? 0 : names.length] = last;
+    if (last !== undefined && isAsked(last) && !names.includes(last)) {
+      // A sample keeps its size. A round that asks all must drop nobody.
+      if (isSample) names[0] = last;
+      else names.push(last);
+    }
     const round: Round = { asked: names.length, isSample, silent: new Map(), isSecondHalf: false };
     for (const name of names) {
       const member = ctx.members.get(name) as Member;

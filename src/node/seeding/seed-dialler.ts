@@ -13,6 +13,7 @@ export type DialOutcome = 'joined' | 'silent' | 'failed';
 export interface Candidate extends ResolvedTarget {
   /** Whether this address has never been dialled. */
   readonly isNew: boolean;
+  /** Whether the dial expects a member of a certain name there, as for an address from the snapshot. */
   readonly isByName: boolean;
   /** Called just before the dial. Returns whether the address still needs to be dialled. */
   isWanted(): boolean;
@@ -36,8 +37,11 @@ export class SeedDialler {
   readonly #setting: DiallerSetting;
   readonly #waiting = new Map<string, Candidate>();
   readonly #running = new Map<string, Candidate>();
-  /** Configured seeds that the snapshot has too. A refusal or another name there must count, so they are dialled next. */
-  readonly #seconds = new WeakMap<Candidate, Candidate>();
+  /**
+   * For an address from the snapshot, the configured seed with the same address. That one is dialled if the first dial
+   * fails, because a refusal by a configured seed must count, and so must a member with another name.
+   */
+  readonly #configuredTwins = new WeakMap<Candidate, Candidate>();
   /** The number of waiting seeds that were never dialled. */
   #newWaiting = 0;
   #wave = firstWave;
@@ -61,7 +65,8 @@ export class SeedDialler {
     for (const candidate of candidates) {
       const address = formatAddress(candidate.target);
       const first = this.#running.get(address) ?? this.#waiting.get(address);
-      if (first?.isByName === true && !candidate.isByName) this.#seconds.set(first, candidate);
+      if (first?.isByName === true && !candidate.isByName)
+        this.#configuredTwins.set(first, candidate);
       if (first !== undefined) continue;
       this.#waiting.set(address, candidate);
       if (candidate.isNew) this.#newWaiting += 1;
@@ -110,8 +115,8 @@ export class SeedDialler {
 
   #ended(address: string, candidate: Candidate, outcome: DialOutcome): void {
     this.#running.delete(address);
-    const second = this.#seconds.get(candidate);
-    if (outcome === 'failed' && second !== undefined) this.offer([second]);
+    const twin = this.#configuredTwins.get(candidate);
+    if (outcome === 'failed' && twin !== undefined) this.offer([twin]);
     if (outcome !== 'joined') this.#dial(1);
     else {
       for (const [other, waiting] of this.#waiting) {
