@@ -182,7 +182,7 @@ function checksOf(value: unknown): readonly StoredCheck[] {
         output: isText(output) ? output : '',
         ranAt: typeof ranAt === 'number' ? ranAt : undefined,
         tookMs: typeof tookMs === 'number' ? tookMs : 0,
-      },
+      } satisfies Required<CheckOutput>,
     });
   }
   return [...checks.values()];

@@ -4,10 +4,26 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { schedules } from '../../../src/testing/fast-check.ts';
-import { startCluster } from '../../../src/testing/index.ts';
+import type { ChangeKind, FaultKind } from '../../../src/testing/fast-check.ts';
+import { Schedule, startCluster } from '../../../src/testing/index.ts';
 import { cases } from '../../support/cases.ts';
 
-const kinds = ['cut', 'crash', 'pause', 'disturb', 'stop', 'add'] as const;
+/** The compiler demands each new kind here. */
+const kinds = Object.values({
+  cut: 'cut',
+  crash: 'crash',
+  pause: 'pause',
+  disturb: 'disturb',
+  stop: 'stop',
+  add: 'add',
+} satisfies { [Kind in FaultKind | ChangeKind]: Kind });
+
+it('a schedule with any kinds of faults can be read back from its text', () => {
+  const property = fc.property(schedules({ kinds, actions: ['write'] }), (schedule) => {
+    expect(Schedule.parse(String(schedule)).steps).toEqual(schedule.steps);
+  });
+  fc.assert(property, { numRuns: cases(200) });
+});
 
 it.each([
   ['no waits', { waitSecondsMax: 0, faultsMax: 16 }],

@@ -32,7 +32,7 @@ describe('when an instance cannot be reached', () => {
     expect(one.bodies[4]).toContain('value');
   });
 
-  it('the failed instance is tried last for a while, and normally again afterwards', async () => {
+  it('the next request does not try the failed instance first', async () => {
     const one = await start('one');
     const dead = await deadInstance();
     const registry = new FakeRegistry();
