@@ -55,6 +55,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #checker: NodeChecker | undefined;
   #epoch = 0;
   #pausedSince: number | undefined;
+  /** Whether a process has been started, but has not created its engine yet. */
+  #isStarting = false;
   /** How many times the process has been paused. */
   pauses = 0;
   #wakeAt = Infinity;
@@ -134,12 +136,24 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
+  /** Notes that a process is starting, so that a pause reaches it before it has an engine. */
+  expectStart(): void {
+    this.#isStarting = true;
+  }
+
+  /** Notes that the process has ended, which may be before it had an engine. */
+  cancelStart(): void {
+    this.#isStarting = false;
+    this.#pausedSince = undefined;
+  }
+
   /** Prepares a new process. Create an engine with the returned dependencies, and pass the engine to {@link take}. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
     this.down = undefined;
-    this.#pausedSince = undefined;
+    if (!this.#isStarting) this.#pausedSince = undefined;
+    this.#isStarting = false;
     this.#wakeAt = Infinity;
     this.#hasLostName = false;
     this.startedWith = options;
@@ -193,7 +207,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   pause(): void {
-    if (!this.isUp || this.isPaused) return;
+    const hasProcess = this.isUp || this.#isStarting;
+    if (!hasProcess || this.isPaused) return;
     this.#pausedSince = this.world.now;
     this.pauses += 1;
     this.#trace('pause', '');
@@ -203,6 +218,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     const since = this.#pausedSince;
     if (since === undefined) return;
     this.#pausedSince = undefined;
+    if (this.#isStarting) return;
     const forMs = this.world.now - since;
     this.tally.paused(forMs);
     this.#trace('resume', `after ${forMs} ms, ${this.inbox.size} waiting`);

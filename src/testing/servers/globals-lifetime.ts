@@ -8,8 +8,8 @@ import { promiseHooks } from 'node:v8';
 
 import { builtIns } from '../../system/built-ins/modules.ts';
 import { microtasksDone } from './microtasks-done.ts';
-import { forgetRealResources, watchRealResources } from './real-resources.ts';
-import { installGlobals, restoreGlobals, restoreImports } from './virtual-globals.ts';
+import { RealResources } from './real-resources.ts';
+import { VirtualGlobals } from './virtual-globals.ts';
 import { currentProcess, outsideProcesses } from './virtual-process.ts';
 
 const { setTimeout: realTimeout, clearTimeout: realClear } = builtIns.timers;
@@ -17,6 +17,8 @@ const { setTimeout: realTimeout, clearTimeout: realClear } = builtIns.timers;
 /** How long the hooks of {@link watchForServerCode} stay on. They slow down every promise. */
 const watchMs = 20;
 
+const virtualGlobals = new VirtualGlobals();
+const realResources = new RealResources(() => virtualGlobals.isInstalled);
 let users = 0;
 let endWatch: (() => void) | undefined;
 
@@ -24,17 +26,17 @@ let endWatch: (() => void) | undefined;
 export function holdGlobals(): void {
   users += 1;
   endWatch?.();
-  installGlobals();
-  watchRealResources();
+  virtualGlobals.install();
+  realResources.watch();
 }
 
 export function releaseGlobals(): void {
   users -= 1;
   if (users > 0) return;
-  restoreGlobals();
+  virtualGlobals.restoreGlobals();
   // Bun has no such hooks.
   if (process.versions['bun'] === undefined) outsideProcesses(watchForServerCode);
-  else restoreImports();
+  else virtualGlobals.restoreImports();
 }
 
 /** Keeps the virtual globals installed until the running code has finished or waits. */
@@ -52,8 +54,8 @@ function watchForServerCode(): void {
   const stopPromises = promiseHooks.onBefore(before) as () => void;
   const timer = realTimeout(() => {
     endWatch?.();
-    restoreImports();
-    forgetRealResources();
+    virtualGlobals.restoreImports();
+    realResources.forget();
   }, watchMs).unref();
   endWatch = () => {
     endWatch = undefined;

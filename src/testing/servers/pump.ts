@@ -3,7 +3,8 @@
 import type { Cluster } from '../cluster.ts';
 import { holdGlobals, holdGlobalsForTurn, releaseGlobals } from './globals-lifetime.ts';
 import { microtasksDone } from './microtasks-done.ts';
-import { PoolWork } from './pool-work.ts';
+import { realWaitMsMax } from './real-work.ts';
+import type { RealWork } from './real-work.ts';
 import { outsideProcesses } from './virtual-process.ts';
 
 interface Waiter {
@@ -15,17 +16,17 @@ interface Waiter {
 }
 
 export class Pump {
-  readonly poolWork: PoolWork;
   readonly #cluster: Cluster;
+  readonly #realWork: RealWork;
   /** Called whenever a server has executed some code. An error from this function rejects all pending waits. */
   readonly #check: () => void;
   readonly #waiters = new Set<Waiter>();
   #hasRun = false;
   #isPumping = false;
 
-  constructor(cluster: Cluster, check: () => void, { waitForIo = false } = {}) {
-    this.poolWork = new PoolWork(waitForIo);
+  constructor(cluster: Cluster, realWork: RealWork, check: () => void) {
     this.#cluster = cluster;
+    this.#realWork = realWork;
     this.#check = check;
   }
 
@@ -74,9 +75,15 @@ export class Pump {
     while (this.#hasRun) {
       this.#hasRun = false;
       await microtasksDone();
-      if (this.poolWork.isPending) await this.poolWork.done((why) => this.#cluster.fail(why));
+      if (this.#realWork.isPending) await this.#realWorkDone();
       this.#check();
     }
+  }
+
+  async #realWorkDone(): Promise<void> {
+    await this.#realWork.done();
+    if (!this.#realWork.isPending) return;
+    this.#cluster.fail(`a server's real I/O has not ended within ${realWaitMsMax} real ms`);
   }
 
   #wake(): void {

@@ -1,56 +1,96 @@
-/** Notices what simulated processes start in the real world. */
+/** Notices what simulated processes start in the real world: timers, and work with files, zlib, cryptography or HTTP/2. */
 
 import { createHook } from 'node:async_hooks';
 
 import { microtasksDone } from './microtasks-done.ts';
-import type { PoolWork } from './pool-work.ts';
-import { warnOfRealTimer } from './real-timer-warning.ts';
+import { warnOfRealTimer, warnOfRealWork } from './real-warnings.ts';
+import type { RealWork } from './real-work.ts';
 import { currentProcess, outsideProcesses } from './virtual-process.ts';
+import type { VirtualProcess } from './virtual-process.ts';
 
 const fileRequests = new Set(['FSREQCALLBACK', 'FSREQPROMISE', 'FILEHANDLECLOSEREQ']);
 /** Matches `SCRYPTREQUEST`, `SIGNREQUEST` and so on. */
 const cryptoJob = /^(?!HTTP)[A-Z\d]+REQUEST$/;
 
-/** The resources that have work in the thread pool, by their asynchronous id. */
-const pending = new Map<number, PoolWork>();
+export class RealResources {
+  /** The resources that have work in the thread pool, by their asynchronous id. */
+  readonly #pending = new Map<number, RealWork>();
+  readonly #areTimersVirtual: () => boolean;
+  readonly #callbacks = {
+    init: (id: number, type: string, _trigger: number, resource: object): void => {
+      if (type === 'PROMISE' || type === 'TickObject') return;
+      const process = currentProcess();
+      if (process !== undefined) this.#created(process, id, type, resource);
+    },
+    before: (id: number): void => this.#ended(id),
+    // Node.js 20 does not know this option, and calls the hook for every promise.
+    trackPromises: false,
+  };
+  // Bun has no such hooks.
+  readonly #hook = process.versions['bun'] === undefined ? createHook(this.#callbacks) : undefined;
 
-/** Newer versions of Node.js know `trackPromises`. In the others, the hook slows down every promise. */
-const callbacks = { init: created, before: ended, trackPromises: false };
-// Bun has no such hooks.
-const hook = process.versions['bun'] === undefined ? createHook(callbacks) : undefined;
+  constructor(areTimersVirtual: () => boolean) {
+    this.#areTimersVirtual = areTimersVirtual;
+  }
 
-export function watchRealResources(): void {
-  hook?.enable();
-}
+  watch(): void {
+    this.#hook?.enable();
+  }
 
-export function forgetRealResources(): void {
-  hook?.disable();
-  for (const id of pending.keys()) ended(id);
-}
+  /** Stops watching. The end of pending work would go unnoticed, so nobody waits for it any more. */
+  forget(): void {
+    this.#hook?.disable();
+    for (const id of this.#pending.keys()) this.#ended(id);
+  }
 
-function created(id: number, type: string, _trigger: number, resource: object): void {
-  if (type === 'PROMISE' || type === 'TickObject') return;
-  const work = currentProcess()?.world.poolWork;
-  if (work === undefined) return;
-  if (type === 'Immediate' && work.isAwaited) waitOneTurn(work);
-  if (type === 'Timeout' || type === 'Immediate') warnOfRealTimer(created);
-  else if (fileRequests.has(type) && (work.isAwaited || !isOfLogger())) began(id, work);
-  else if (type === 'ZLIB') watchMethod(resource, 'write', () => began(id, work));
-  else if (cryptoJob.test(type)) watchMethod(resource, 'run', () => began(id, work));
-}
+  #created(process: VirtualProcess, id: number, type: string, resource: object): void {
+    const { realWork, tcp } = process.world;
+    const began = (): void => this.#began(id, realWork);
+    if (type === 'Timeout' || type === 'Immediate') {
+      if (type === 'Immediate' && realWork.isAwaited) waitOneTurn(realWork);
+      // Between two waits, a timer can be real for another reason than the one in the warning.
+      if (this.#areTimersVirtual()) warnOfRealTimer(this.#callbacks.init);
+    } else if (fileRequests.has(type)) {
+      began();
+      if (realWork.isAwaited) noteOpenedFile(process, resource);
+    } else if (type === 'ZLIB') {
+      watchMethod(resource, 'write', began);
+    } else if (cryptoJob.test(type)) {
+      watchMethod(resource, 'run', began);
+    } else if (type === 'HTTP2SESSION' && tcp !== undefined && !realWork.isAwaited) {
+      warnOfRealWork();
+    }
+  }
 
-/** pino writes even to standard output in the thread pool. No server waits for that, so the run stays repeatable. */
-function isOfLogger(): boolean {
-  return String(new Error('stack').stack).includes('sonic-boom');
+  #began(id: number, work: RealWork): void {
+    if (!work.isAwaited) return warnOfRealWork();
+    this.#pending.set(id, work);
+    work.began();
+  }
+
+  #ended(id: number): void {
+    const work = this.#pending.get(id);
+    if (work === undefined) return;
+    this.#pending.delete(id);
+    work.ended();
+  }
 }
 
 /**
  * Node's own code for HTTP/2 goes on in real immediates. This does not wait for the immediate's callback, because a
  * cleared one has none.
  */
-function waitOneTurn(work: PoolWork): void {
+function waitOneTurn(work: RealWork): void {
   work.began();
   outsideProcesses(() => void microtasksDone().then(() => work.ended())); // Never rejects.
+}
+
+/** A request of `node:fs/promises` has the promise of its result. The caller of the operation handles a rejection. */
+function noteOpenedFile({ files }: VirtualProcess, request: { promise?: Promise<unknown> }): void {
+  request.promise?.then(
+    (result) => files.note(result),
+    () => undefined,
+  );
 }
 
 /** Calls `onWork` whenever the method has begun work in the thread pool. */
@@ -63,14 +103,4 @@ function watchMethod(resource: object, name: string, onWork: () => void): void {
     if (!Array.isArray(result)) onWork();
     return result;
   });
-}
-
-function began(id: number, work: PoolWork): void {
-  pending.set(id, work);
-  work.began();
-}
-
-function ended(id: number): void {
-  pending.get(id)?.ended();
-  pending.delete(id);
 }

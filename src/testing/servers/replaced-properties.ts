@@ -11,10 +11,6 @@ interface Replaced {
 export class ReplacedProperties {
   #replaced: Replaced[] = [];
 
-  get isEmpty(): boolean {
-    return this.#replaced.length === 0;
-  }
-
   /** Whether no other code has replaced any of the properties again. */
   get isIntact(): boolean {
     return this.#replaced.every(({ target, key, now }) =>

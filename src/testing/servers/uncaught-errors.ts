@@ -1,40 +1,92 @@
-/** An error that would end a server's real process fails the run, so that fast-check can print its schedule. */
+/**
+ * An error that would end a server's real process fails the run, so that fast-check can shrink and print the schedule.
+ * If the program listens for such errors, it gets them instead, and the server goes on.
+ */
 
 import { realProcess } from '../../system/built-ins/modules.ts';
+import { isFatalEvent, noteListener, ownListeners, programListeners } from './error-listeners.ts';
+import type { ErrorListener, FatalEvent } from './error-listeners.ts';
 import type { ReplacedProperties } from './replaced-properties.ts';
 import { currentProcess } from './virtual-process.ts';
+import type { VirtualProcess } from './virtual-process.ts';
 
-type Method = (event: unknown, ...args: unknown[]) => unknown;
+type Method = (...args: unknown[]) => unknown;
 
-const fatalEvents = ['uncaughtException', 'unhandledRejection'];
+/** The latest error that the listeners of each process have got. */
+const lastErrors = new WeakMap<VirtualProcess, unknown>();
 
-/** The listeners that servers have added. All servers share them, because error trackers add theirs only once. */
-const ofServers = new WeakSet<object>();
-
-/** Whether a real process would go on after such an error. */
-function doServersListen(): boolean {
-  const listeners = fatalEvents.flatMap((event) => realProcess.rawListeners(event));
-  return listeners.some((listener) => ofServers.has(listener));
+export function replaceUncaughtErrors(globals: ReplacedProperties): void {
+  // `once` and `prependOnceListener` call these.
+  for (const key of ['on', 'addListener', 'prependListener']) {
+    globals.replace(process, key, virtualAddListener(Reflect.get(process, key) as Method));
+  }
+  globals.replace(process, 'exit', virtualExit(Reflect.get(process, 'exit') as Method));
+  // A further listener would not do, because the test runner's own one would end the test first.
+  globals.replace(realProcess, 'emit', virtualEmit(Reflect.get(realProcess, 'emit') as Method));
 }
 
-/** A further listener would not do: the test runner's own one would end the test first. */
-export function replaceUncaughtErrors(globals: ReplacedProperties): void {
-  for (const key of ['on', 'addListener', 'prependListener']) {
-    const add = Reflect.get(realProcess, key) as Method;
-    globals.replace(realProcess, key, (event: unknown, listener: object): unknown => {
-      const result = add.call(realProcess, event, listener);
-      if (currentProcess() !== undefined) ofServers.add(listener);
-      return result;
-    });
-  }
+/**
+ * Handles an error that a callback of a timer or a socket has thrown into the simulator. Only the server's own listeners
+ * count here, so that an error tracker, which would end a real process, hides no such failure.
+ */
+export function callbackThrew(thrower: VirtualProcess, error: unknown): void {
+  const listeners = ownListeners(thrower, 'uncaughtException');
+  tellOrFail(thrower, listeners, error, 'uncaughtException');
+}
 
-  const emit = Reflect.get(realProcess, 'emit') as Method;
-  globals.replace(realProcess, 'emit', (event: string, ...args: unknown[]): unknown => {
-    const world = fatalEvents.includes(event) ? currentProcess()?.world : undefined;
+function virtualAddListener(before: Method): Method {
+  return function addListener(this: unknown, ...args) {
+    const result = before.apply(this, args);
+    const [event, listener] = args;
+    const adder = currentProcess();
+    if (adder !== undefined && isFatalEvent(event)) noteListener(adder, listener as ErrorListener);
+    return result;
+  };
+}
+
+function virtualEmit(before: Method): Method {
+  return function emit(this: unknown, ...args) {
+    const [event, error, detail] = args;
+    const thrower = currentProcess();
+    if (thrower === undefined || !isFatalEvent(event)) return before.apply(this, args);
     // Only a wait of the test can report the error, and there may be no further one.
-    if (world?.isAwaited() !== true || doServersListen())
-      return emit.call(realProcess, event, ...args);
-    world.crashed(args[0]);
+    if (!thrower.world.isAwaited()) return before.apply(this, args);
+    // A real process that has been killed would not have run this code.
+    if (!thrower.isOver) handle(thrower, event, error, detail);
     return true;
-  });
+  };
+}
+
+function handle(thrower: VirtualProcess, event: FatalEvent, error: unknown, detail: unknown): void {
+  const listeners = programListeners(thrower, event);
+  if (event === 'unhandledRejection' && listeners.length === 0) {
+    // Node.js then raises the rejection as an exception, and passes its origin.
+    handle(thrower, 'uncaughtException', error, 'unhandledRejection');
+  } else {
+    tellOrFail(thrower, listeners, error, detail);
+  }
+}
+
+function tellOrFail(
+  thrower: VirtualProcess,
+  listeners: readonly ErrorListener[],
+  error: unknown,
+  detail: unknown,
+): void {
+  if (listeners.length === 0) return thrower.world.crashed(error);
+  lastErrors.set(thrower, error);
+  try {
+    for (const listener of listeners) thrower.run(() => listener.call(process, error, detail));
+  } catch (listenersError) {
+    thrower.world.crashed(listenersError);
+  }
+}
+
+/** Many listeners log the error, and then exit. That must end the run, and not the test runner. */
+function virtualExit(before: Method): Method {
+  return function exit(this: unknown, ...args) {
+    const caller = currentProcess();
+    if (caller === undefined || !lastErrors.has(caller)) return before.apply(this, args);
+    return caller.world.crashed(lastErrors.get(caller));
+  };
 }

@@ -1,6 +1,7 @@
 /** The clocks of Node.js as simulated processes see them. All other code sees the real clocks. */
 
 import { currentProcess } from './virtual-process.ts';
+import { inContext } from './virtual-timers.ts';
 
 const nsOfMs = 1_000_000n;
 const nsOfSecond = 1_000_000_000n;
@@ -52,7 +53,8 @@ export function virtualAbortTimeout(
     if (process === undefined) return before(ms);
     const controller = new AbortController();
     const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
-    process.setTimer(() => controller.abort(reason), ms);
+    const abort = (): void => controller.abort(reason);
+    inContext(abort, [], (ring) => process.setTimer(ring, ms));
     return controller.signal;
   };
 }

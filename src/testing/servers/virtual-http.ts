@@ -30,6 +30,9 @@ interface HttpCommon {
 
 const require = createRequire(import.meta.url);
 
+/** Also matches a copy that is installed under an alias, such as `undici-8`. */
+const undiciTimersPath = /[\\/]undici[^\\/]*[\\/]lib[\\/]util[\\/]timers\.js$/;
+
 const agents = new WeakMap<VirtualProcess, Agent>();
 
 export function agentOf(process: VirtualProcess): Agent {
@@ -55,6 +58,13 @@ export function virtualAddRequest(globalAgent: Agent): RequestTaker['addRequest'
 export function freeHttpParser(socket: Socket): void {
   const parser: unknown = Reflect.get(socket, 'parser');
   if (parser) (require('node:_http_common') as HttpCommon).freeParser(parser, null, socket);
+}
+
+/** Finds undici among the loaded modules, because a program can have no copy of that package, or several. */
+export function findUndiciTimers(): readonly UndiciTimers[] {
+  return Object.keys(require.cache)
+    .filter((path) => undiciTimersPath.test(path))
+    .map((path) => require.cache[path]?.exports as UndiciTimers);
 }
 
 /** Undici runs all its timeouts on one shared timer, which would belong to the first process that needs it. */

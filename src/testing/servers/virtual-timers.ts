@@ -61,7 +61,7 @@ class TimerContext extends AsyncResource {
 }
 
 /** As in Node.js, a callback has its timer as `this`, and the `AsyncLocalStorage` values of the code that set it. */
-function inContext(
+export function inContext(
   call: Call,
   args: unknown[],
   start: (ring: () => void) => VirtualTimer,

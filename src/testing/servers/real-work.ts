@@ -1,15 +1,15 @@
-/** The work that the servers of one cluster have given to Node's thread pool. With `waitForIo`, virtual time waits for it. */
+/** Counts the real work of the servers of one cluster. With `waitForIo`, virtual time waits for that work. */
 
-import { warnOfUsage } from '../../model/usage-warning.ts';
 import { builtIns } from '../../system/built-ins/modules.ts';
 import { microtasksDone } from './microtasks-done.ts';
 
 const { setTimeout: realTimeout, clearTimeout: realClear } = builtIns.timers;
 
 /** The longest real wait. Some work never ends, such as reading a named pipe, or reading a file in a loop. */
-const waitMsMax = 30_000;
+export const realWaitMsMax = 30_000;
 
-export class PoolWork {
+export class RealWork {
+  /** The option `waitForIo`. Without it, no work is counted. */
   readonly isAwaited: boolean;
   #pending = 0;
   #wake: (() => void) | undefined;
@@ -19,15 +19,11 @@ export class PoolWork {
   }
 
   get isPending(): boolean {
-    return this.isAwaited && this.#pending > 0;
+    return this.#pending > 0;
   }
 
   began(): void {
     this.#pending += 1;
-    if (this.isAwaited) return;
-    warnOfUsage(
-      'A simulated server uses real files, zlib or cryptography. Virtual time does not wait for that work, so the run is not repeatable. Pass waitForIo: true to startCluster.',
-    );
   }
 
   ended(): void {
@@ -35,13 +31,13 @@ export class PoolWork {
     if (this.#pending === 0) this.#wake?.();
   }
 
-  /** Resolves when all work has ended, including the work that its callbacks begin. Calls `fail` if it does not end. */
-  async done(fail: (summary: string) => never): Promise<void> {
+  /** Resolves when all work has ended, including the work that its callbacks begin, or after {@link realWaitMsMax}. */
+  async done(): Promise<void> {
     const wait = { isOver: false };
     const timer = realTimeout(() => {
       wait.isOver = true;
       this.#wake?.();
-    }, waitMsMax);
+    }, realWaitMsMax);
     while (this.isPending && !wait.isOver) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -49,6 +45,5 @@ export class PoolWork {
       await microtasksDone();
     }
     realClear(timer);
-    if (this.isPending) fail(`a server's real I/O has not ended within ${waitMsMax} real ms`);
   }
 }

@@ -1,0 +1,15 @@
+/** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
+
+import { createRequire } from 'node:module';
+import type * as Crypto from 'node:crypto';
+import type * as Dns from 'node:dns/promises';
+import type * as Timers from 'node:timers';
+import type * as TimersPromises from 'node:timers/promises';
+
+const require = createRequire(import.meta.url);
+
+// They are loaded now, because Jest fails a `require` after the last test, when a server's real I/O may still end.
+export const timers = require('node:timers') as typeof Timers;
+export const timersPromises = require('node:timers/promises') as typeof TimersPromises;
+export const dns = require('node:dns/promises') as typeof Dns;
+export const crypto = require('node:crypto') as typeof Crypto;

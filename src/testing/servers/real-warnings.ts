@@ -1,0 +1,60 @@
+/** Tells the user when a server's code has left the simulated world. The stack shows whose code that was. */
+
+import { warnOfUsage } from '../../model/usage-warning.ts';
+
+/** Deep enough to reach a logger's own frames, below those of its streams. */
+const framesMax = 30;
+
+/** Matches the frames between the creation of a timer and the code that has asked for it. */
+const timerFrame = /node:(internal\/)?(async_hooks|timers)|new Promise \(/;
+const nodeFrame = /[( ]node:|\(<anonymous>\)/;
+const runnerFrame = /node_modules[\\/]@?(vitest|jest)/;
+/** No server waits for a logger, so its real work changes no run. */
+const loggerFrame =
+  /node_modules[\\/](pino|sonic-boom|thread-stream|winston|bunyan|log4js|streamroller|morgan)/;
+const moduleLoaderFrame = /node:internal\/modules\/esm\/load/;
+/** A stream that is read or piped does its work later, when the stack no longer shows who has opened it. */
+const streamFrame = /ReadStream\._read|node:zlib/;
+
+let hasWarnedOfWork = false;
+
+/** Call this from the asynchronous hook `init`, and pass that hook. */
+export function warnOfRealTimer(hook: (...args: never[]) => void): void {
+  const frames = framesBelow(hook);
+  const caller = frames.find((frame) => !timerFrame.test(frame));
+  // Node.js and test runners need real timers for their own work.
+  if (caller === undefined || nodeFrame.test(caller) || runnerFrame.test(caller)) return;
+  if (frames.some((frame) => loggerFrame.test(frame))) return;
+  warnOfUsage(
+    `A simulated server has started a real timer ${caller.trim()}. Virtual time does not move that timer. A timer function stays real if a module has stored it before the run, as in "const sleep = promisify(setTimeout)". Look the global function up at each call, or require that module inside the server's code.`,
+  );
+}
+
+export function warnOfRealWork(): void {
+  if (hasWarnedOfWork || !isWorkOfServer(framesBelow(warnOfRealWork))) return;
+  hasWarnedOfWork = true;
+  warnOfUsage(
+    'A simulated server uses real files, zlib, cryptography or HTTP/2. Virtual time does not wait for that work, so the run is not repeatable. Pass waitForIo: true to startCluster.',
+  );
+}
+
+function isWorkOfServer(stack: readonly string[]): boolean {
+  if (stack.some((frame) => loggerFrame.test(frame) || moduleLoaderFrame.test(frame))) return false;
+  // The frames above the first one of Node.js are those of the simulator's hook.
+  const frames = stack.slice(stack.findIndex((frame) => nodeFrame.test(frame)));
+  const caller = frames.find((frame) => !nodeFrame.test(frame));
+  if (caller !== undefined) return !runnerFrame.test(caller);
+  // Any other work without a caller continues an operation that was judged when it began.
+  return frames.some((frame) => streamFrame.test(frame));
+}
+
+/** Returns the callers of `callee`, as lines of a stack trace. */
+function framesBelow(callee: (...args: never[]) => void): readonly string[] {
+  const { stackTraceLimit } = Error;
+  const trace: { stack?: unknown } = {};
+  Error.stackTraceLimit = framesMax;
+  Error.captureStackTrace(trace, callee);
+  Error.stackTraceLimit = stackTraceLimit;
+  if (typeof trace.stack !== 'string') return [];
+  return trace.stack.split('\n').slice(1);
+}

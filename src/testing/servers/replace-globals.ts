@@ -1,0 +1,135 @@
+/**
+ * Lists what the simulator replaces: the timers, clocks, random numbers and sockets of Node.js. Code inside a simulated
+ * process gets the virtual versions. All other code gets what was there before.
+ */
+
+import { Socket as UdpSocket } from 'node:dgram';
+import http from 'node:http';
+import { Server, Socket } from 'node:net';
+
+import { builtIns } from '../../system/built-ins/modules.ts';
+import { thisThread } from '../../system/heartbeat.ts';
+import { nextTick } from '../../system/next-turn.ts';
+import { crypto, dns, timers, timersPromises } from './patchable-modules.ts';
+import { ReplacedProperties } from './replaced-properties.ts';
+import { replaceUncaughtErrors } from './uncaught-errors.ts';
+import {
+  virtualAbortTimeout,
+  virtualDate,
+  virtualDateNow,
+  virtualHrtime,
+  virtualPerformanceNow,
+} from './virtual-clocks.ts';
+import { virtualUdpConnect } from './virtual-dgram.ts';
+import { virtualLookUp } from './virtual-dns.ts';
+import { virtualFetch } from './virtual-fetch.ts';
+import { virtualAddRequest, virtualUndiciTimers } from './virtual-http.ts';
+import type { UndiciTimers } from './virtual-http.ts';
+import { virtualConnect, virtualListen } from './virtual-net.ts';
+import { currentProcess } from './virtual-process.ts';
+import { virtualRandom, virtualRandomUuid } from './virtual-random.ts';
+import { virtualTimers } from './virtual-timers.ts';
+import { virtualTimersPromises } from './virtual-timers-promises.ts';
+
+/** Puts the virtual versions in place, on top of any fake timers. The result can put the earlier versions back. */
+export function replaceGlobals(undiciCopies: readonly UndiciTimers[]): ReplacedProperties {
+  const globals = new ReplacedProperties();
+  replaceTimers(globals);
+  replaceUndiciTimers(globals, undiciCopies);
+  replaceFakeMicrotasks(globals);
+  replaceThread(globals);
+  replaceClocks(globals);
+  replaceRandom(globals);
+  replaceSockets(globals);
+  globals.replace(dns, 'lookup', virtualLookUp(dns.lookup));
+  replaceUncaughtErrors(globals);
+  return globals;
+}
+
+function replaceTimers(globals: ReplacedProperties): void {
+  const ofModule = virtualTimers(timers, timersPromises);
+  for (const [key, value] of Object.entries(virtualTimers(globalThis, timersPromises))) {
+    const isSame = Reflect.get(timers, key) === Reflect.get(globalThis, key);
+    globals.replace(globalThis, key, value);
+    globals.replace(timers, key, isSame ? value : Reflect.get(ofModule, key));
+  }
+  globals.replace(builtIns, 'timers', timers);
+  globals.replace(builtIns, 'timersPromises', timersPromises);
+  for (const [key, value] of Object.entries(virtualTimersPromises(timersPromises))) {
+    globals.replace(timersPromises, key, value);
+  }
+}
+
+function replaceUndiciTimers(globals: ReplacedProperties, copies: readonly UndiciTimers[]): void {
+  for (const copy of copies) {
+    for (const [key, value] of Object.entries(virtualUndiciTimers(copy))) {
+      globals.replace(copy, key, value);
+    }
+  }
+}
+
+/** Simulated code takes no time, so a server is never busy. And the real thread must not keep or send its heartbeat. */
+function replaceThread(globals: ReplacedProperties): void {
+  for (const [key, real] of Object.entries(thisThread)) {
+    globals.replace(thisThread, key, (...args: unknown[]) => {
+      if (currentProcess() === undefined) Reflect.apply(real, thisThread, args);
+    });
+  }
+}
+
+/** Jest's fake timers also hold back microtasks. Sinon, which makes the fakes, marks each with its `clock`. */
+function replaceFakeMicrotasks(globals: ReplacedProperties): void {
+  const microtask = (call: () => void): void => void Promise.resolve().then(call);
+  for (const [target, key, real] of [
+    [process, 'nextTick', nextTick],
+    [globalThis, 'queueMicrotask', microtask],
+  ] as const) {
+    const fake = Reflect.get(target, key) as () => void;
+    if (!('clock' in fake)) continue;
+    globals.replace(target, key, (...args: unknown[]) => {
+      Reflect.apply(currentProcess() ? real : fake, target, args);
+    });
+  }
+}
+
+function replaceSockets(globals: ReplacedProperties): void {
+  globals.replace(
+    UdpSocket.prototype,
+    'connect',
+    virtualUdpConnect(Reflect.get(UdpSocket.prototype, 'connect')),
+  );
+  globals.replace(
+    Socket.prototype,
+    'connect',
+    virtualConnect(Reflect.get(Socket.prototype, 'connect')),
+  );
+  globals.replace(
+    Server.prototype,
+    'listen',
+    virtualListen(Reflect.get(Server.prototype, 'listen')),
+  );
+  globals.replace(http.globalAgent, 'addRequest', virtualAddRequest(http.globalAgent));
+  globals.replace(globalThis, 'fetch', virtualFetch(globalThis.fetch));
+}
+
+function replaceClocks(globals: ReplacedProperties): void {
+  const { Date: date, performance, process } = globalThis;
+  const { timeOrigin } = performance;
+  globals.replace(date, 'now', virtualDateNow(date.now));
+  globals.replace(globalThis, 'Date', virtualDate(date));
+  globals.replaceGetter(performance, 'timeOrigin', () => currentProcess()?.startedAt ?? timeOrigin);
+  globals.replace(performance, 'now', virtualPerformanceNow(performance.now.bind(performance)));
+  const real = builtIns.performance;
+  globals.replaceGetter(builtIns, 'performance', () => (currentProcess() ? performance : real));
+  globals.replace(builtIns, 'hrtime', virtualHrtime(builtIns.hrtime));
+  globals.replace(process, 'hrtime', virtualHrtime(process.hrtime));
+  const timeout = AbortSignal.timeout.bind(AbortSignal);
+  globals.replace(AbortSignal, 'timeout', virtualAbortTimeout(timeout));
+}
+
+function replaceRandom(globals: ReplacedProperties): void {
+  globals.replace(Math, 'random', virtualRandom(Math.random));
+  const randomUuid = virtualRandomUuid(crypto.randomUUID);
+  globals.replace(crypto, 'randomUUID', randomUuid);
+  globals.replace(globalThis.crypto, 'randomUUID', randomUuid);
+}
