@@ -33,7 +33,7 @@ it('the simulator frees servers that have an event-loop check', () =>
 
 it('the simulator frees a closed cluster, also if a server has crashed with open HTTP connections', () =>
   expectFreed(async () => {
-    const cluster = await startCluster({ nodes: 2 }, (node) => {
+    using cluster = await startCluster({ nodes: 2 }, (node) => {
       createServer(() => undefined).listen(80);
       const other = node.name === 'n1' ? 'n2' : 'n1';
       setTimeout(() => get(`http://${other}/`).on('error', () => undefined), 100);
@@ -41,7 +41,18 @@ it('the simulator frees a closed cluster, also if a server has crashed with open
     await cluster.run(1_000);
     cluster.crash('n1');
     await cluster.run(1_000);
-    cluster.close();
-    expect(cluster.apps.size).toBe(0);
     return cluster;
+  }));
+
+it('the simulator frees a cluster whose start has failed', () =>
+  expectFreed(async () => {
+    const server = createServer(() => undefined);
+    const start = startCluster({ nodes: 1 }, () => {
+      server.listen(80);
+      get('http://n1/').on('error', () => undefined);
+      return sleep(100).then(() => Promise.reject(new Error('a bug')));
+    });
+    // Vitest would keep the error, and its stack holds the cluster.
+    expect(await start.then(String, String)).toContain('a bug');
+    return server;
   }));

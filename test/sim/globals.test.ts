@@ -47,3 +47,23 @@ it.each(['setTimeout', 'setInterval', 'setImmediate'] as const)(
     expect(await cluster.until(seen.promise)).toEqual([timer, 'id']);
   },
 );
+
+it('a listener of a simulated AbortSignal.timeout has the asynchronous context of its signal', async () => {
+  const request = new AsyncLocalStorage<string>();
+  const seen = new Deferred<string | undefined>();
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const signal = await cluster.call('n1', () => request.run('id', () => AbortSignal.timeout(10)));
+  signal.addEventListener('abort', () => seen.resolve(request.getStore()));
+  expect(await cluster.until(seen.promise)).toBe('id');
+});
+
+it('an explanation that the test prints counts in virtual time', async () => {
+  const cluster = await startCluster({ nodes: 2 }, () => undefined);
+  cluster.crash('n2');
+  await cluster.until(() => cluster.node('n1').members.get('n2')?.status === 'failed');
+  const why = cluster.node('n1').why('n2');
+  await cluster.run(10_000);
+  expect(why.explain()).toMatch(/is failed.*\(for 10(\.0)? s\)/);
+  expect(String(why)).toBe(why.explain());
+  expect(why.explain((why.since ?? 0) + 3_000)).toMatch(/\(for 3(\.0)? s\)/);
+});

@@ -1,6 +1,6 @@
 /** Faults that follow each other without a wait do what they say, and leave nothing of an ended process behind. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { Schedule, startCluster } from '../../src/testing/index.ts';
 import type { ServerAction, ServerCode } from '../../src/testing/index.ts';
@@ -101,4 +101,50 @@ it('the function of the option `node` runs at each start, with the seeded random
   expect(first.after).not.toBe(first.before);
   expect(first.last).toBe('member-update');
   expect(await run()).toEqual(first);
+});
+
+/** Starts n3, for the first or for the second time, and does not wait. Its app counts the seconds in which it has run. */
+async function starting(how: 'add' | 'restart') {
+  const cluster = await startCluster({ nodes: how === 'add' ? 2 : 3 }, () => {
+    const app = { seconds: 0 };
+    setInterval(() => (app.seconds += 1), 1_000);
+    return app;
+  });
+  if (how === 'restart') cluster.crash('n3');
+  cluster[how]('n3');
+  return cluster;
+}
+
+describe.each(['add', 'restart'] as const)('a pause right after %s', (how) => {
+  it('holds the server until it is resumed', async () => {
+    const cluster = await starting(how);
+    cluster.faults.pause('n3');
+    expect(cluster.isPaused('n3')).toBe(true);
+    await cluster.run(60_000);
+    expect(cluster.apps.get('n3')?.seconds ?? 0).toBe(0);
+    expect(cluster.node('n1').members.get('n3')?.status).not.toBe('alive');
+    await cluster.settle();
+    expect(cluster.node('n1').members.get('n3')?.status).toBe('alive');
+  });
+
+  it('ends at its time', async () => {
+    const cluster = await starting(how);
+    cluster.faults.pause('n3', 5_000);
+    await cluster.run(4_999);
+    expect(cluster.isPaused('n3')).toBe(true);
+    await cluster.run(5_000);
+    expect(cluster.apps.get('n3')?.seconds).toBeGreaterThan(0);
+  });
+
+  it.each(['resume', 'crash'])('ends with a %s in the same instant', async (end) => {
+    const cluster = await starting(how);
+    cluster.faults.pause('n3');
+    if (end === 'resume') cluster.faults.resume('n3');
+    else {
+      cluster.crash('n3');
+      cluster.restart('n3');
+    }
+    await cluster.run(5_500);
+    expect(cluster.apps.get('n3')?.seconds).toBe(5);
+  });
 });

@@ -1,7 +1,6 @@
 /** User code on simulated nodes has the API of a real node, runs in virtual time, and repeats exactly for a seed. */
 
 import { lookup } from 'node:dns/promises';
-import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
@@ -216,38 +215,6 @@ describe('a test of simulated servers', () => {
     });
     await expect(cluster.run(60_000)).rejects.toThrow(/the code of n2 threw[^]*simulation: 9/);
   });
-
-  it.each([
-    ['a rejection', () => void Promise.reject(new Error('nobody catches'))],
-    ['an error event', () => void new PassThrough().destroy(new Error('nobody catches'))],
-  ])('reports %s that nobody handles', async (_, fail) => {
-    const cluster = await startCluster({ nodes: 2 }, (node) => {
-      if (node.name === 'n2') setTimeout(fail, 5_000);
-    });
-    await expect(cluster.run(60_000)).rejects.toThrow('the code of n2 threw: nobody catches');
-  });
-
-  it('leaves an error to the listeners of the process if no wait can report it', async () => {
-    const cluster = await startCluster({ nodes: 1 }, () => undefined);
-    const seen = new Promise((resolve) => process.once('unhandledRejection', resolve));
-    void cluster.node('n1').setTags({ large: 'x'.repeat(5_000) });
-    expect(await seen).toBeInstanceOf(Error);
-  });
-
-  it.each(['on', 'addListener', 'prependListener'] as const)(
-    'goes on after an error if one server has called process.%s',
-    async (add) => {
-      const seen: unknown[] = [];
-      const listener = (error: unknown): void => void seen.push(error);
-      const cluster = await startCluster({ nodes: 2 }, (node) => {
-        if (node.name === 'n1')
-          (process as NodeJS.EventEmitter)[add]('unhandledRejection', listener);
-        setTimeout(() => void Promise.reject(new Error('logged')), 5_000);
-      });
-      await cluster.run(10_000).finally(() => process.off('unhandledRejection', listener));
-      expect(seen).toHaveLength(2);
-    },
-  );
 
   it('reports a wait that times out', async () => {
     const never = new Promise(() => undefined);

@@ -18,6 +18,7 @@ const longest = [
   'integration/registry/distributed-log',
   'integration/registry/freezing',
   'integration/registry/processes',
+  'integration/testing/real-io',
   'integration/testing/runners',
   'interop/checker',
   'interop/cli-matrix',

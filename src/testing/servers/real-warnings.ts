@@ -10,8 +10,9 @@ const timerFrame = /node:(internal\/)?(async_hooks|timers)|new Promise \(/;
 const nodeFrame = /[( ]node:|\(<anonymous>\)/;
 const runnerFrame = /node_modules[\\/]@?(vitest|jest)/;
 /** No server waits for a logger, so its real work changes no run. */
-const loggerFrame =
-  /node_modules[\\/](pino|sonic-boom|thread-stream|winston|bunyan|log4js|streamroller|morgan)/;
+const loggerFrame = /node_modules[\\/](pino|sonic-boom|thread-stream|winston|log4js|streamroller)/;
+/** Most loggers write to such a stream, often when the stack no longer shows them. */
+const writeStreamFrame = /WriteStream\._write/;
 const moduleLoaderFrame = /node:internal\/modules\/esm\/load/;
 /** A stream that is read or piped does its work later, when the stack no longer shows who has opened it. */
 const streamFrame = /ReadStream\._read|node:zlib/;
@@ -39,7 +40,9 @@ export function warnOfRealWork(): void {
 }
 
 function isWorkOfServer(stack: readonly string[]): boolean {
-  if (stack.some((frame) => loggerFrame.test(frame) || moduleLoaderFrame.test(frame))) return false;
+  for (const exempt of [loggerFrame, writeStreamFrame, moduleLoaderFrame]) {
+    if (stack.some((frame) => exempt.test(frame))) return false;
+  }
   // The frames above the first one of Node.js are those of the simulator's hook.
   const frames = stack.slice(stack.findIndex((frame) => nodeFrame.test(frame)));
   const caller = frames.find((frame) => !nodeFrame.test(frame));

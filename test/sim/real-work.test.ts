@@ -2,18 +2,16 @@
 
 import { scrypt, scryptSync, subtle } from 'node:crypto';
 import { stat } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 import { devNull } from 'node:os';
 import { promisify } from 'node:util';
 import { createGunzip, gunzip, gzip, gzipSync } from 'node:zlib';
 import { destination, pino } from 'pino';
-import { afterEach, expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
 
 const data = Buffer.alloc(1_000_000);
-
-afterEach(() => vi.restoreAllMocks());
 
 it.each<[string, () => unknown]>([
   ['a file with a promise', () => readFile(import.meta.filename)],
@@ -25,24 +23,32 @@ it.each<[string, () => unknown]>([
   ['a task that fails', () => promisify(gunzip)(data).catch(() => undefined)],
   ['a stream that nobody reads', () => createGunzip().end(gzipSync(data))],
 ])('%s takes no virtual time in a simulated server', async (_, work) => {
-  const warn = vi.spyOn(process, 'emitWarning');
   const cluster = await startCluster({ nodes: 1, waitForIo: true }, () => undefined);
   const began = cluster.now;
   await cluster.call('n1', work);
   expect(cluster.now).toBe(began);
-  expect(warn).not.toHaveBeenCalled();
 });
 
-it('without waitForIo, the simulator does not warn of the lines that pino writes', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  const cluster = await startCluster({ nodes: 1 }, () => undefined);
-  await cluster.call('n1', () => pino(destination({ dest: devNull, sync: false })).info('hello'));
-  expect(warn).not.toHaveBeenCalled();
+it('a crash closes the files of a server, and no file that has taken over a descriptor', async () => {
+  const cluster = await startCluster({ nodes: 2, waitForIo: true }, () => undefined);
+  await cluster.call('n1', async () => (await open(import.meta.filename)).close());
+  const other = await cluster.call('n2', () => open(import.meta.filename));
+  const own = await cluster.call('n1', () => open(import.meta.filename));
+  cluster.crash('n1');
+  await expect(own.stat()).rejects.toThrow();
+  expect((await other.stat()).isFile()).toBe(true);
+  cluster.close();
+  await expect(other.stat()).rejects.toThrow();
 });
 
-it('without waitForIo, the simulator warns that time does not wait', async () => {
-  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
-  const cluster = await startCluster({ nodes: 1 }, () => undefined);
-  await cluster.call('n1', () => void readFile(import.meta.filename));
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('waitForIo'), expect.anything()]]);
+it('a file is closed if its server crashes while it opens', async () => {
+  const cluster = await startCluster({ nodes: 1, waitForIo: true }, () => undefined);
+  const opened = cluster.call('n1', () => open(import.meta.filename));
+  cluster.crash('n1');
+  await expect((await opened).stat()).rejects.toThrow();
+});
+
+it('waitForIo must be a boolean', async () => {
+  const options = { nodes: 1, waitForIo: 'false' as never };
+  await expect(startCluster(options, () => undefined)).rejects.toThrow(/waitForIo/);
 });

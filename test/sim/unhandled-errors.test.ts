@@ -1,0 +1,97 @@
+/** An error that would end a server's real process fails the run. `testing/real-process` tries each test runner. */
+
+import { createServer, get } from 'node:http';
+import { PassThrough } from 'node:stream';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { Deferred } from '../../src/model/deferred.ts';
+import { createRegistry } from '../../src/registry/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
+
+const error = new Error('nobody catches');
+const reject = (): void => void Promise.reject(error);
+function throwError(): never {
+  throw error;
+}
+
+function listen(event: 'uncaughtException' | 'unhandledRejection', listener: () => void): void {
+  process.on(event, listener);
+  onTestFinished(() => void process.off(event, listener));
+}
+
+it.each<[string, () => unknown]>([
+  ['a rejection', reject],
+  ['an error event', () => new PassThrough().destroy(error)],
+  ['an error in nextTick', () => process.nextTick(throwError)],
+  ['an error of a listener', () => AbortSignal.timeout(1).addEventListener('abort', throwError)],
+  [
+    'a rejection of an HTTP handler',
+    () => createServer(() => Promise.reject(error)).listen(80, () => get('http://n2/')),
+  ],
+])('%s that nobody handles fails the run', async (_, fail) => {
+  using cluster = await startCluster({ nodes: 2 }, (node) => {
+    if (node.name === 'n2') setTimeout(fail, 5_000);
+  });
+  await expect(cluster.run(60_000)).rejects.toThrow('the code of n2 threw: nobody catches');
+});
+
+it('an error goes to the listeners of the process if no wait can report it', async () => {
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const seen = new Promise((resolve) => process.once('unhandledRejection', resolve));
+  void cluster.node('n1').setTags({ large: 'x'.repeat(5_000) });
+  expect(await seen).toBeInstanceOf(Error);
+});
+
+it('a listener that only the first server adds serves all, as that of an error tracker does', async () => {
+  let heard = 0;
+  const cluster = await startCluster({ nodes: 2 }, (node) => {
+    if (node.name === 'n1') listen('unhandledRejection', () => (heard += 1));
+    setTimeout(reject, 5_000);
+  });
+  await cluster.run(10_000);
+  expect(heard).toBe(2);
+});
+
+it('a listener does not hide an endless loop', async () => {
+  const loop = (): void => void setImmediate(loop);
+  const start = startCluster({ nodes: 1 }, () => {
+    listen('uncaughtException', () => undefined);
+    loop();
+  });
+  await expect(start).rejects.toThrow('time cannot go on');
+});
+
+it('the code of a crashed process cannot fail the run', async () => {
+  const gate = new Deferred();
+  const cluster = await startCluster({ nodes: 2 }, (node) => {
+    if (node.name === 'n1') void gate.promise.then(throwError);
+  });
+  cluster.crash('n1');
+  await expect(cluster.call('n2', () => gate.resolve())).resolves.toBeUndefined();
+});
+
+it.each([0, 1, 2, 5, 50])(
+  'a crash %i ms into calls that handle their errors is no failure',
+  async (ms) => {
+    using cluster = await startCluster({ nodes: 3 }, async (node) => {
+      const registry = await createRegistry(node);
+      const server = createServer((_, response) => setTimeout(() => response.end(), 20));
+      await registry.serve('web', server.listen(80));
+      return registry;
+    });
+    for (const name of cluster.names) {
+      await cluster.call(name, (registry, node) => {
+        void Promise.allSettled([
+          fetch('http://n1/').then((response) => response.text()),
+          fetch('http://n2/').then((response) => response.text()),
+          node.query('nobody answers', '').summary,
+          node.setTags({ role: 'new' }),
+          registry.waitFor('missing'),
+        ]);
+      });
+    }
+    await cluster.run(ms);
+    cluster.crash('n1');
+    await expect(cluster.settle()).resolves.toBeUndefined();
+  },
+);
