@@ -3,10 +3,8 @@
 import { scrypt, scryptSync, subtle } from 'node:crypto';
 import { stat } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
-import { devNull } from 'node:os';
 import { promisify } from 'node:util';
 import { createGunzip, gunzip, gzip, gzipSync } from 'node:zlib';
-import { destination, pino } from 'pino';
 import { expect, it } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
@@ -35,17 +33,26 @@ it('a crash closes the files of a server, and no file that has taken over a desc
   const other = await cluster.call('n2', () => open(import.meta.filename));
   const own = await cluster.call('n1', () => open(import.meta.filename));
   cluster.crash('n1');
-  await expect(own.stat()).rejects.toThrow();
+  await expect(own.stat()).rejects.toMatchObject({ code: 'EBADF' });
   expect((await other.stat()).isFile()).toBe(true);
   cluster.close();
-  await expect(other.stat()).rejects.toThrow();
+  await expect(other.stat()).rejects.toMatchObject({ code: 'EBADF' });
+});
+
+it('without waitForIo, a crash leaves a file open', async () => {
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const { opened } = await cluster.call('n1', () => ({ opened: open(import.meta.filename) }));
+  const file = await opened;
+  cluster.crash('n1');
+  expect((await file.stat()).isFile()).toBe(true);
+  await file.close();
 });
 
 it('a file is closed if its server crashes while it opens', async () => {
   const cluster = await startCluster({ nodes: 1, waitForIo: true }, () => undefined);
   const opened = cluster.call('n1', () => open(import.meta.filename));
   cluster.crash('n1');
-  await expect((await opened).stat()).rejects.toThrow();
+  await expect((await opened).stat()).rejects.toMatchObject({ code: 'EBADF' });
 });
 
 it('waitForIo must be a boolean', async () => {

@@ -25,8 +25,8 @@ it.each<[string, () => unknown]>([
   ['an error in nextTick', () => process.nextTick(throwError)],
   ['an error of a listener', () => AbortSignal.timeout(1).addEventListener('abort', throwError)],
   [
-    'a rejection of an HTTP handler',
-    () => createServer(() => Promise.reject(error)).listen(80, () => get('http://n2/')),
+    'a rejection in an HTTP handler',
+    () => createServer(reject).listen(80, () => get('http://n2/')),
   ],
 ])('%s that nobody handles fails the run', async (_, fail) => {
   using cluster = await startCluster({ nodes: 2 }, (node) => {

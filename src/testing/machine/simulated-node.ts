@@ -35,6 +35,7 @@ import { NodeClock } from './node-clock.ts';
 import type { SimulatedNodeSetup } from './node-setup.ts';
 import type { DownReason, NodeView } from './node-view.ts';
 import { NetworkedNode } from './networked-node.ts';
+import { PauseState } from './pause-state.ts';
 import type { ProcessSide } from './process-side.ts';
 import { KernelBuffer } from './inbox.ts';
 import type { SimulatedStream, Datagram, ExchangeOutcome } from '../occurrence.ts';
@@ -52,11 +53,9 @@ const ownCommandsFrom = 2 ** 40;
 export class SimulatedNode extends NetworkedNode implements NodeView {
   readonly clock: NodeClock;
   readonly inbox: KernelBuffer<SimulatedNode>;
+  readonly pauseState = new PauseState();
   #checker: NodeChecker | undefined;
   #epoch = 0;
-  #pausedSince: number | undefined;
-  /** Whether a process has been started, but has not created its engine yet. */
-  #isStarting = false;
   /** How many times the process has been paused. */
   pauses = 0;
   #wakeAt = Infinity;
@@ -111,7 +110,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   get isPaused(): boolean {
-    return this.#pausedSince !== undefined;
+    return this.pauseState.since !== undefined;
   }
 
   /** The number of times that this machine's process has started. */
@@ -136,24 +135,12 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
-  /** Notes that a process is starting, so that a pause reaches it before it has an engine. */
-  expectStart(): void {
-    this.#isStarting = true;
-  }
-
-  /** Notes that the process has ended, which may be before it had an engine. */
-  cancelStart(): void {
-    this.#isStarting = false;
-    this.#pausedSince = undefined;
-  }
-
   /** Prepares a new process. Create an engine with the returned dependencies, and pass the engine to {@link take}. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
     this.down = undefined;
-    if (!this.#isStarting) this.#pausedSince = undefined;
-    this.#isStarting = false;
+    this.pauseState.engineCreated();
     this.#wakeAt = Infinity;
     this.#hasLostName = false;
     this.startedWith = options;
@@ -193,7 +180,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
    */
   stop(reason: DownReason): readonly SimulatedStream<SimulatedNode>[] {
     this.down = reason;
-    this.#pausedSince = undefined;
+    this.pauseState.ended();
     this.#trace('stop', reason);
     const severed = [...this.#streams.values(), ...this.inbox.drainConnections()];
     this.inbox.clear();
@@ -207,18 +194,18 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   pause(): void {
-    const hasProcess = this.isUp || this.#isStarting;
+    const hasProcess = this.isUp || this.pauseState.isStarting;
     if (!hasProcess || this.isPaused) return;
-    this.#pausedSince = this.world.now;
+    this.pauseState.since = this.world.now;
     this.pauses += 1;
     this.#trace('pause', '');
   }
 
   resume(): void {
-    const since = this.#pausedSince;
+    const { since, isStarting } = this.pauseState;
     if (since === undefined) return;
-    this.#pausedSince = undefined;
-    if (this.#isStarting) return;
+    this.pauseState.since = undefined;
+    if (isStarting) return;
     const forMs = this.world.now - since;
     this.tally.paused(forMs);
     this.#trace('resume', `after ${forMs} ms, ${this.inbox.size} waiting`);

@@ -1,36 +1,27 @@
-/** The `FileHandle`s of one simulated process. Node.js 26 throws if it collects one that is still open. */
+/** Closes the files of a simulated process that ends. Node.js 26 throws if it collects a `FileHandle` that is open. */
 
-import { closeSync } from 'node:fs';
+import type { EventEmitter } from 'node:events';
+import type { FileHandle } from 'node:fs/promises';
 
-/** The native object behind a `FileHandle`. */
-interface NativeHandle {
-  /** Negative once the file is closed. */
-  readonly fd: number;
-  /** Gives up the descriptor without closing it. The `FileHandle` then counts as closed. */
-  releaseFD(): void;
-}
+type OpenFile = FileHandle & EventEmitter;
 
 export class OpenFiles {
-  /** By descriptor, so that a closed file is forgotten when its descriptor is used again. */
-  readonly #handles = new Map<number, NativeHandle>();
+  readonly #files = new Set<OpenFile>();
   #hasEnded = false;
 
-  /** Keeps the result of an operation of `node:fs/promises`, if that result is an open file. */
-  note(result: unknown): void {
-    if (typeof result !== 'object' || result === null || !('releaseFD' in result)) return;
-    const handle = result as NativeHandle;
-    this.#handles.set(handle.fd, handle);
-    if (this.#hasEnded) this.closeAll();
+  /** Keeps `emitter` if it is a `FileHandle`. Call this while its constructor runs. */
+  note(emitter: EventEmitter): void {
+    if (emitter.constructor.name !== 'FileHandle') return;
+    const file = emitter as OpenFile;
+    this.#files.add(file);
+    file.once('close', () => this.#files.delete(file));
+    // The process has ended while the file was being opened. The constructor must finish first.
+    if (this.#hasEnded) void Promise.resolve().then(() => this.closeAll());
   }
 
-  /** Closes the files, as the kernel does when a process ends. */
   closeAll(): void {
     this.#hasEnded = true;
-    for (const [fd, handle] of this.#handles) {
-      if (handle.fd !== fd) continue;
-      handle.releaseFD();
-      closeSync(fd);
-    }
-    this.#handles.clear();
+    // A process that has ended has nobody to tell of an error.
+    for (const file of this.#files) file.close().catch(() => undefined);
   }
 }

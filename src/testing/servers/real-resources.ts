@@ -52,7 +52,6 @@ export class RealResources {
       if (this.#areTimersVirtual()) warnOfRealTimer(this.#callbacks.init);
     } else if (fileRequests.has(type)) {
       began();
-      if (realWork.isAwaited) noteOpenedFile(process, resource);
     } else if (type === 'ZLIB') {
       watchMethod(resource, 'write', began);
     } else if (cryptoJob.test(type)) {
@@ -83,14 +82,6 @@ export class RealResources {
 function waitOneTurn(work: RealWork): void {
   work.began();
   outsideProcesses(() => void microtasksDone().then(() => work.ended())); // Never rejects.
-}
-
-/** A request of `node:fs/promises` has the promise of its result. The caller of the operation handles a rejection. */
-function noteOpenedFile({ files }: VirtualProcess, request: { promise?: Promise<unknown> }): void {
-  request.promise?.then(
-    (result) => files.note(result),
-    () => undefined,
-  );
 }
 
 /** Calls `onWork` whenever the method has begun work in the thread pool. */

@@ -4,6 +4,7 @@
  */
 
 import { Socket as UdpSocket } from 'node:dgram';
+import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import { Server, Socket } from 'node:net';
 
@@ -41,6 +42,7 @@ export function replaceGlobals(undiciCopies: readonly UndiciTimers[]): ReplacedP
   replaceClocks(globals);
   replaceRandom(globals);
   replaceSockets(globals);
+  noticeOpenedFiles(globals);
   globals.replace(dns, 'lookup', virtualLookUp(dns.lookup));
   replaceUncaughtErrors(globals);
   return globals;
@@ -110,6 +112,22 @@ function replaceSockets(globals: ReplacedProperties): void {
   );
   globals.replace(http.globalAgent, 'addRequest', virtualAddRequest(http.globalAgent));
   globals.replace(globalThis, 'fetch', virtualFetch(globalThis.fetch));
+}
+
+/**
+ * The constructor of a `FileHandle` calls `EventEmitter.init`. A replaced `open` would miss the modules that have stored
+ * that function. Without `waitForIo`, files stay open, because the process's operations on them go on after its end.
+ */
+function noticeOpenedFiles(globals: ReplacedProperties): void {
+  const before = Reflect.get(EventEmitter, 'init') as (
+    this: EventEmitter,
+    options: unknown,
+  ) => void;
+  globals.replace(EventEmitter, 'init', function init(this: EventEmitter, options: unknown) {
+    before.call(this, options);
+    const opener = currentProcess();
+    if (opener?.world.realWork.isAwaited === true) opener.files.note(this);
+  });
 }
 
 function replaceClocks(globals: ReplacedProperties): void {

@@ -26,7 +26,7 @@ async function serve(node, registry) {
       setTimeout(() => call.end(), 400);
     },
   });
-  await promisify(server.bindAsync).call(server, '0.0.0.0:80', ServerCredentials.createInsecure());
+  await promisify(server.bindAsync.bind(server))('0.0.0.0:80', ServerCredentials.createInsecure());
   await registry.serve('names', server);
 }
 
@@ -36,7 +36,7 @@ function connect(node, registry) {
   const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_http_proxy': 0 };
   const client = new Client(`${node.name}:///names`, credentials.createInsecure(), options);
   const callOf = ({ path }) => [path, encode, decode, 'hi', { deadline: Date.now() + 2_000 }];
-  const one = () => promisify(client.makeUnaryRequest).apply(client, callOf(service.one));
+  const one = () => promisify(client.makeUnaryRequest.bind(client))(...callOf(service.one));
   const many = () => client.makeServerStreamRequest(...callOf(service.many)).toArray();
   const failure = ({ code }) => `status ${code}`;
   return async () => ({
@@ -67,7 +67,7 @@ async function play(schedule) {
     for (const name of cluster.names) {
       const { one, many } = await cluster.call(name, (ask) => ask());
       const isWell = cluster.names.includes(one) && many === '1,2,3';
-      if (!isWell) cluster.fail(`${name} gets the answers "${one}" and "${many}"`);
+      if (!isWell) cluster.fail(`${name} gets the answers ${JSON.stringify({ one, many })}`);
     }
     return history;
   } finally {

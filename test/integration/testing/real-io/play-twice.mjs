@@ -11,7 +11,7 @@ export async function playTwice(constraints, play) {
   let entries = 0;
   for (const schedule of fc.sample(schedules(constraints), { seed, numRuns })) {
     const history = await play(schedule);
-    assert.deepEqual(await play(schedule), history, `The runs differ: ${schedule}`);
+    assert.deepEqual(await play(schedule), history, `The runs differ: ${schedule.toString()}`);
     entries += history.length;
     // Node.js 26 throws if it collects a file that is still open.
     globalThis.gc();

@@ -42,7 +42,7 @@ async function serveWithLogs(node) {
   await (await createRegistry(node)).serve('web', server.listen(80));
 }
 
-async function work() {
+async function realWork() {
   await promisify(gzip)(await readFile('package.json'));
   await promisify(scrypt)('secret', 'salt', 32);
   await crypto.subtle.digest('SHA-256', new Uint8Array(1_000_000));
@@ -68,7 +68,7 @@ export function defineWorkChecks(test) {
         http2.createServer((_request, response) => response.end(body)).listen(80);
       });
       const began = cluster.now;
-      await cluster.call('n1', work);
+      await cluster.call('n1', realWork);
       assert.equal(cluster.now, began);
       const ask = () => text(http2.connect('http://n2').request({ ':path': '/' }));
       assert.equal(await cluster.call('n1', ask), body);
@@ -80,7 +80,7 @@ export function defineWorkChecks(test) {
 
   test('without waitForIo, real work gets one warning', async () => {
     const warnings = await warningsOf(async () => {
-      const cluster = await startCluster({ nodes: 2 }, () => ({ done: work() }));
+      const cluster = await startCluster({ nodes: 2 }, () => ({ done: realWork() }));
       await Promise.all([...cluster.apps.values()].map(({ done }) => done));
     });
     assert.equal(warnings.length, 1);

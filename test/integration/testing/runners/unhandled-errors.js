@@ -14,7 +14,7 @@ function throwError() {
 async function outcome(fail, start = () => {}) {
   const cluster = await startCluster({ nodes: 2 }, (node) => {
     start(node);
-    if (node.name === 'n2') setTimeout(fail, 5_000);
+    if (node.name === 'n2') setTimeout(() => fail(), 5_000);
   });
   return cluster.run(10_000).then(
     () => 'goes on',
