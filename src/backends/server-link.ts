@@ -8,6 +8,7 @@ import { setMaxListeners } from 'node:events';
 
 import { abortable } from '../node/abort.ts';
 import { backOffMs } from '../model/back-off.ts';
+import { Deferred } from '../model/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
 import { FailureTexts } from '../model/failure-texts.ts';
 import type { Random } from '../model/random.ts';
@@ -76,24 +77,22 @@ export class ServerLink {
    * answers within `timeoutMs`.
    */
   async open(own: OwnEntries, timeoutMs: number): Promise<void> {
-    const { now, pause, backend } = this.#options;
-    const late = new AbortController();
-    const after = (ms: number, run: () => void): (() => void) => {
-      pause(ms, late.signal).then(run, ignore);
-      return () => late.abort();
-    };
+    const { now, backend } = this.#options;
+    const connected = new Deferred();
+    this.#running = this.#run(own, connected.resolve, connected.reject);
+    const giveUp = (): void =>
+      connected.reject(connectionError(backend.product, timeoutMs, this.#reason));
+    const cancelTimeout = answerTimeout(timeoutMs, giveUp, {
+      now,
+      after: (ms, run) => this.#startTimer(ms, run),
+    });
     try {
-      await new Promise<void>((resolve, reject) => {
-        this.#running = this.#run(own, resolve, reject);
-        const giveUp = (): void =>
-          reject(connectionError(backend.product, timeoutMs, this.#reason));
-        answerTimeout(timeoutMs, giveUp, { now, after });
-      });
+      await connected.promise;
     } catch (error) {
       await this.close();
       throw error;
     } finally {
-      late.abort();
+      cancelTimeout();
     }
   }
 
@@ -101,6 +100,14 @@ export class ServerLink {
     this.#closing.abort();
     this.#session?.abort(this.#closing.signal.reason);
     await this.#running;
+  }
+
+  /** Calls `run` after `ms`. Returns a function that cancels the call. */
+  #startTimer(ms: number, run: () => void): () => void {
+    const { pause } = this.#options;
+    const timer = new AbortController();
+    pause(ms, timer.signal).then(run, ignore);
+    return () => timer.abort();
   }
 
   async #run(
