@@ -5,6 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Deferred } from '../../model/deferred.ts';
 import { inNextTurn } from '../../system/next-turn.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
+import type { SlicedJob } from '../../system/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
@@ -54,7 +55,7 @@ export class ResponseCache {
   /** Builds the responses one at a time, and yields to the event loop so that other clients are served too. */
   readonly #queue = new SlicedQueue();
   /** Resolves when the latest response is built, or has to wait for a later turn of the event loop. */
-  #latest: Promise<void> = Promise.resolve();
+  #latestTurn: Promise<void> = Promise.resolve();
   #queued = 0;
   #bytes = 0;
   /** The number of times that clients have changed a local service. */
@@ -102,22 +103,25 @@ export class ResponseCache {
     this.#bytes = 0;
   }
 
+  /** Calls `make` after the responses that were asked for earlier have had their turns. */
   async #inTurn(make: () => Promise<Answer>): Promise<Answer> {
     const { waitersMax } = consulHttpLimits;
     if (this.#queued >= waitersMax) {
       throw new ConsulError(429, `More than ${waitersMax} requests wait already`);
     }
     this.#queued += 1;
-    const [earlier, built] = [this.#latest, new Deferred()];
-    this.#latest = built.promise;
+    const previousTurn = this.#latestTurn;
+    const ownTurn = new Deferred();
+    this.#latestTurn = ownTurn.promise;
     try {
       // `make` does most of its work after an `await`. The queue sees that time only if the next job comes afterwards.
-      await earlier;
-      await this.#queue.resultOf(yieldOnce());
-      inNextTurn(() => built.resolve());
+      await previousTurn;
+      await this.#queue.resultOf(waitIfSliceIsOver());
+      // If `make` has to wait, as for another node, the next response need not wait with it.
+      inNextTurn(() => ownTurn.resolve());
       return await make();
     } finally {
-      built.resolve();
+      ownTurn.resolve();
       this.#queued -= 1;
     }
   }
@@ -149,7 +153,8 @@ export class ResponseCache {
   }
 }
 
-function* yieldOnce(): Generator<void, void, void> {
+/** A job without work. At its `yield`, the queue checks the time, and lets the event loop run if the slice is over. */
+function* waitIfSliceIsOver(): SlicedJob {
   yield;
 }
 
