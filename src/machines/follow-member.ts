@@ -94,10 +94,15 @@ const types = {} as {
 const entered = (): void => {};
 
 /**
- * XState gives no input to a child whose stored snapshot is missing, and does not report an error from its creation. So
- * such a follower gets this context, and fails when it starts.
+ * The context of a child that does not know which member to follow. XState creates a child without its input if the
+ * parent's stored snapshot lacks that child, and does not report an error from a child's creation. So the error has to
+ * wait until the child starts, when {@link newsOf} finds no name.
  */
-const nameless = { member: undefined, change: undefined, isNameless: true };
+const contextWithoutName = { member: undefined, change: undefined, isNameless: true };
+
+function lacksName(context: FollowedMemberContext): boolean {
+  return 'isNameless' in context;
+}
 
 const configured = setup({
   types,
@@ -124,7 +129,9 @@ const configured = setup({
     }),
     /** Runs `onNone` only if the member does not exist. The machine starts in `none` even for an existing member. */
     enterNone: enqueueActions(({ context, enqueue }) => {
-      if (context.member === undefined && !('isNameless' in context)) enqueue('onNone');
+      // A follower without a name has looked for no member, so it must not report one as missing.
+      if (lacksName(context)) return;
+      if (context.member === undefined) enqueue('onNone');
     }),
   },
 });
@@ -159,10 +166,11 @@ export function followMember(node: FollowedNode, name?: string): unknown {
     .createMachine({
       id: 'member',
       initial: 'none',
-      context: ({ input, self }) =>
-        name === undefined && input === undefined && self._parent !== undefined
-          ? nameless
-          : firstContext(node, name, input),
+      context: ({ input, self }) => {
+        const isChild = self._parent !== undefined;
+        if (isChild && name === undefined && input === undefined) return contextWithoutName;
+        return firstContext(node, name, input);
+      },
       // Releases up to 0.8.0 need this input and `restored` in a snapshot that they restore.
       invoke: [{ src: 'news', input: ({ context }) => context.member }, { src: 'restored' }],
       on: {
