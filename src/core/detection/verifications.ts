@@ -80,11 +80,7 @@ export class Verifications {
   suspected(ctx: DetectionScope, name: string, incarnation: number): void {
     const suspicion = ctx.suspicions.get(name);
     if (suspicion?.incarnation !== incarnation) return;
-    // An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer.
-    // The repeat goes to random members, because a firewall may hide all the fixed receivers of a first round.
-    const repeat = { kind: 'suspect', incarnation, node: name, from: ctx.options.name } as const;
-    if (suspicion.accusers.includes(repeat.from))
-      ctx.broadcasts.nodes.putBack(ctx.codec.encode(repeat), 1, name);
+    if (suspicion.accusers.includes(ctx.options.name)) repeatAccusation(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation);
     this.#startWaiting(ctx);
   }
@@ -198,6 +194,16 @@ function isCurrent(ctx: DetectionScope, { target, incarnation }: Verification): 
   const member = ctx.members.get(target.name);
   if (member === undefined || !isLive(member)) return false;
   return member.incarnation <= incarnation && sameAddress(member, target);
+}
+
+/** An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer. */
+function repeatAccusation(ctx: DetectionScope, { name, incarnation }: Suspicion): void {
+  const from = ctx.options.name;
+  const accusation = ctx.codec.encode({ kind: 'suspect', incarnation, node: name, from });
+  // A message that counts as sent once gets no first round, and goes to random members. A firewall may hide all the
+  // fixed receivers of a first round.
+  const transmitsSoFar = 1;
+  ctx.broadcasts.nodes.putBack(accusation, transmitsSoFar, name);
 }
 
 function ping(ctx: DetectionScope, verification: Verification, sequence: number): void {
