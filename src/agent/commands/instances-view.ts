@@ -24,27 +24,21 @@ export interface ExplainedInstance extends ServiceInstance {
   readonly failingNodeChecks: readonly FailingCheck[];
 }
 
-type Field = readonly [name: string, textOf: (instance: ExplainedInstance) => string];
+interface Field {
+  readonly name: string;
+  textOf(this: void, instance: ExplainedInstance): string;
+}
 
-const fields: readonly Field[] = [
-  ['status', instanceStatusOf],
-  ['node', ({ node }) => node],
-  ['address', endpointOf],
-  ['id', ({ id, service }) => (id === service ? '' : id)],
-  ['zone', ({ zone }) => zone],
-  [
-    'weight',
-    ({ status, weight, warningWeight = weight }) =>
-      String(status === 'warning' ? warningWeight : weight),
-  ],
-  ['tags', ({ tags }) => tags.join(',')],
-  [
-    'meta',
-    ({ meta }) =>
-      Object.entries(meta)
-        .map((pair) => pair.join('='))
-        .join(','),
-  ],
+const statusField: Field = { name: 'status', textOf: instanceStatusOf };
+
+const detailFields: readonly Field[] = [
+  { name: 'node', textOf: ({ node }) => node },
+  { name: 'address', textOf: endpointOf },
+  { name: 'id', textOf: ({ id, service }) => (id === service ? '' : id) },
+  { name: 'zone', textOf: ({ zone }) => zone },
+  { name: 'weight', textOf: weightText },
+  { name: 'tags', textOf: ({ tags }) => tags.join(',') },
+  { name: 'meta', textOf: metaText },
 ];
 
 /** A whole error page in a check's output would push the other instances off the screen. */
@@ -57,25 +51,51 @@ export function instancesText(
   now: number,
 ): string {
   const width = terminal?.columns() ?? Infinity;
-  const all = terminal
-    ? fields.toSpliced(1, 0, ['for', (one) => troubleAgeText(one, now)])
-    : fields;
-  const inRow = all.filter(([, textOf]) => instances.some((one) => textOf(one) !== ''));
+  const ageField: Field = { name: 'for', textOf: (instance) => troubleAgeText(instance, now) };
+  // Scripts count on the lines and columns of a pipe, so there the age gets no column, but follows a reason.
+  const fields = terminal
+    ? [statusField, ageField, ...detailFields]
+    : [statusField, ...detailFields];
+  const inRow = fields.filter(({ textOf }) => instances.some((one) => textOf(one) !== ''));
   const below: Field[] = [];
   while (inRow.length > 1 && table(instances, inRow).some((row) => row.length > width)) {
     below.unshift(...inRow.splice(-1));
   }
   const [header, ...rows] = table(instances, inRow, terminal?.colour);
   const lines = instances.flatMap((instance, at) => {
-    const reasons = [...reasonLines(instance, width, now)];
-    // Scripts count on the lines and columns of a pipe, so there the age only follows a failing check. The reason for
-    // a state ends with a command or an operator's text, which scripts take as it is.
-    if (!terminal && instance.troubleSince !== null && stateReasons(instance).length === 0)
-      reasons[0] += ` (${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)})`;
-    return [rows[at], ...indented(labelled(instance, below), 2, width), ...reasons];
+    const reasons = reasonLines(instance, width, now);
+    return [
+      rows[at],
+      ...indented(labelled(instance, below), 2, width),
+      ...(terminal ? reasons : withTroubleAge(reasons, instance, now)),
+    ];
   });
   const usable = instances.filter(({ isUsable }) => isUsable).length;
   return [header, ...lines, '', `${usable} of ${instances.length} instances usable\n`].join('\n');
+}
+
+/** Adds the age of the trouble to the first reason, if that is a failing check. */
+function withTroubleAge(
+  reasons: readonly string[],
+  instance: ExplainedInstance,
+  now: number,
+): readonly string[] {
+  const [first, ...rest] = reasons;
+  if (first === undefined || instance.troubleSince === null) return reasons;
+  // The reason for a state ends with a command or an operator's text, which scripts take as it is.
+  if (stateReasons(instance).length > 0) return reasons;
+  const age = `${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)}`;
+  return [`${first} (${age})`, ...rest];
+}
+
+function weightText({ status, weight, warningWeight = weight }: ExplainedInstance): string {
+  return String(status === 'warning' ? warningWeight : weight);
+}
+
+function metaText({ meta }: ExplainedInstance): string {
+  return Object.entries(meta)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(',');
 }
 
 function troubleAgeText({ troubleSince }: ExplainedInstance, now: number): string {
@@ -87,8 +107,8 @@ function table(
   shown: readonly Field[],
   colour = false,
 ): readonly string[] {
-  const header = shown.map(([name]) => name.toUpperCase());
-  const rows = instances.map((one) => shown.map(([, textOf]) => printable(textOf(one)) || '-'));
+  const header = shown.map(({ name }) => name.toUpperCase());
+  const rows = instances.map((one) => shown.map(({ textOf }) => printable(textOf(one)) || '-'));
   return columns([header, ...rows], colour ? paint : undefined).split('\n');
 }
 
@@ -107,8 +127,8 @@ function paint(cell: string, column: number, row: number): string {
 
 function labelled(instance: ExplainedInstance, shown: readonly Field[]): string {
   return shown
-    .filter(([, textOf]) => textOf(instance) !== '')
-    .map(([name, textOf]) => `${name}: ${textOf(instance)}`)
+    .filter(({ textOf }) => textOf(instance) !== '')
+    .map(({ name, textOf }) => `${name}: ${textOf(instance)}`)
     .join('  ');
 }
 
