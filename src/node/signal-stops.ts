@@ -31,8 +31,8 @@ export class SignalStops {
     // Listen anew, because the host may have removed all listeners since the last call.
     const stopEarlier = this.#stopListening;
     this.#stopListening = processSignals().listen((signal, isShared = false) => {
-      // A signal often arrives twice, and only these listeners know the second for an echo. So they must stay, and
-      // later calls of `stopOnSignals` start with a new `SignalStops`.
+      // A signal often arrives twice, and only these listeners can tell that the second is an echo. So they must stay,
+      // and later calls of `stopOnSignals` start with a new `SignalStops`.
       Reflect.deleteProperty(process, key);
       for (const one of Array.from(this.#stops)) one.onSignal(signal, isShared);
     });
