@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
+import { blockWith } from '../../support/page-lines.ts';
 import { freePort } from '../../support/ports.ts';
 import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -185,6 +186,19 @@ describe.concurrent('the guide', () => {
       expect(Number(/failed after (\d+) tests/.exec(output)?.[1])).toBeLessThanOrEqual(100);
     },
   );
+
+  it('TESTING-YOUR-SERVERS shows lines of the real timeline of that bug', async () => {
+    const page = 'guides/TESTING-YOUR-SERVERS.md';
+    const withTimeline = (code: string): string =>
+      code
+        .replace(/^(.*\n)( +response\.end\(\);\n)/m, '$2$1')
+        .replace(', type Schedule }', ' }')
+        .replace(/^import \{ schedules .*\n/m, '')
+        .replace(/^test\([^]*/m, blockWith(page, 'printTimeline'));
+    const output = await testTwoRoles(withTimeline);
+    expect(output).toContain(blockWith(page, '== log-2 is cut off'));
+    expect(output).toContain('a confirmed record has no second copy');
+  });
 
   it('TESTING-YOUR-SERVERS fails if the servers refuse every write', async () => {
     const output = await testTwoRoles((code) =>

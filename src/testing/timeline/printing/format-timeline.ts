@@ -1,0 +1,106 @@
+/** Turns a timeline into text. */
+
+import { escaped } from '../../../model/option-error.ts';
+import { seconds } from '../line.ts';
+import type { Line } from '../line.ts';
+import type { Run } from '../run.ts';
+import { spaced } from '../shown-text.ts';
+import type { Timeline } from '../timeline.ts';
+import { fold } from './fold.ts';
+import type { Row } from './fold.ts';
+import { describeNotation, describeOmissions, describeTotals } from './footer.ts';
+
+/** The servers that learn the same within this time share a row. */
+const togetherMs = 1_000;
+
+const timeColumn = 8;
+
+export interface Selection {
+  readonly only: RegExp | undefined;
+  /** The message of the error that the test has thrown, or an empty text. */
+  readonly failure: string;
+}
+
+export function formatTimeline({ onlyRun: run, totals }: Timeline, selection: Selection): string {
+  if (run === undefined) return `${totals.runs} runs. ${describeTotals(totals)}`;
+  const { only, failure } = selection;
+  const lines = worthShowing(run.lines);
+  const rows =
+    only === undefined
+      ? fold(lines, new Set(run.names), failure)
+      : lines.filter((line) => matches(line, only)).map((line) => ({ line, notes: [] }));
+  const why = only === undefined ? 'folded' : 'unmatched';
+  const width = run.names.reduce((widest, name) => Math.max(widest, name.length), 0);
+  const texts = [
+    ...joinLearners(rows).map((row) => formatRow(row, width)),
+    ...describeEnd(run),
+    ...describeNotation(rows),
+    ...describeOmissions(run, { count: lines.length - rows.length, why }),
+    describeTotals(totals),
+  ];
+  // The texts are escaped already, but the names of the servers are not.
+  return texts.map(escaped).join('\n');
+}
+
+/** An attempt to connect needs no line if the request that waits for it has one. */
+function worthShowing(lines: readonly Line[]): readonly Line[] {
+  const placeOf = ({ time, server, peer }: Line): string => `${time} ${server} ${peer}`;
+  const waits = new Set(lines.filter(({ kind }) => kind === 'wait').map(placeOf));
+  return lines.filter(
+    (line) => line.isHidden !== true && !(line.kind === 'connect' && waits.has(placeOf(line))),
+  );
+}
+
+function matches({ kind, text, outcome }: Line, only: RegExp): boolean {
+  if (kind === 'fault' || kind === 'member') return true;
+  const { text: result = '', answer = '' } = outcome?.() ?? {};
+  // Unlike `test`, `search` keeps no position in a global pattern.
+  return [text, result, answer].some((part) => part !== '' && part.search(only) >= 0);
+}
+
+/** Joins the rows in which one server after another learns the same. */
+function joinLearners(rows: readonly Row[]): readonly Row[] {
+  const joined: { readonly line: Line; readonly notes: string[] }[] = [];
+  let open = new Map<string, (typeof joined)[number]>();
+  for (const { line, notes } of rows) {
+    const isLearned = (line.kind === 'member' || line.kind === 'state') && notes.length === 0;
+    if (!isLearned) open = new Map();
+    const earlier = open.get(line.text);
+    const isTogether = earlier !== undefined && line.time - earlier.line.time < togetherMs;
+    if (isTogether && earlier.line.server !== line.server) {
+      earlier.notes.push(`also ${line.server} at ${seconds(line.time)}`);
+      continue;
+    }
+    const row = { line, notes: [...notes] };
+    joined.push(row);
+    if (isLearned) open.set(line.text, row);
+  }
+  return joined;
+}
+
+function formatRow({ line, notes }: Row, width: number): string {
+  if (line.kind === 'fault') return formatMark(line.time, line.text);
+  const { time, server, peer, connection, text } = line;
+  const marker = line.kind === 'log' ? '|' : peer;
+  const number = connection === undefined ? '' : `#${connection}`;
+  const outcome = line.outcome?.().text ?? '';
+  const columns = [formatTime(time), server.padEnd(width), spaced(marker, number, text)];
+  if (outcome !== '') columns.push(`=> ${outcome}`);
+  if (notes.length > 0) columns.push(`[${notes.join('; ')}]`);
+  return columns.join('  ');
+}
+
+function describeEnd({ lines, linesDropped, now }: Run): readonly string[] {
+  const end = formatMark(now, 'the run ends');
+  if (linesDropped === 0) return [end];
+  const full = `the timeline is full, and ${linesDropped} later lines were not kept`;
+  return [formatMark(lines.at(-1)?.time ?? 0, full), end];
+}
+
+function formatMark(time: number, text: string): string {
+  return `${formatTime(time)}  == ${text}`;
+}
+
+function formatTime(time: number): string {
+  return seconds(time).padStart(timeColumn);
+}

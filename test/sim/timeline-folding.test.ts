@@ -1,0 +1,153 @@
+/** A timeline folds what repeats, counts it, and keeps what is unusual. */
+
+import { createServer } from 'node:http';
+import { connect, createServer as createTcpServer } from 'node:net';
+import { describe, expect, it } from 'vitest';
+
+import { printTimeline, startCluster } from '../../src/testing/index.ts';
+import { ignore, rowsOf, timelineOf } from '../support/timeline-of.ts';
+
+/** Runs one server for 100 s, which logs the result of `textOf` every second. */
+async function logEachSecond(textOf: (second: number) => string | undefined): Promise<void> {
+  const cluster = await startCluster({ nodes: 1 }, () => {
+    let second = 0;
+    setInterval(() => {
+      const text = textOf((second += 1));
+      if (text !== undefined) console.log(text);
+    }, 1_000);
+  });
+  await cluster.run(100_000);
+}
+
+/** `n1` calls `n2` each second, and tries a failed call once more at `n3`. */
+async function callEachSecond(fails: (job: number) => boolean, seconds: number): Promise<void> {
+  const cluster = await startCluster({ nodes: 3 }, (node) => {
+    createServer(({ url = '' }, response) => {
+      const isFailure = node.name === 'n2' && fails(Number(url.slice('/job-'.length)));
+      response.writeHead(isFailure ? 503 : 200).end();
+    }).listen(80);
+    let job = 0;
+    const call = async (path: string): Promise<void> => {
+      if (!(await fetch(`http://n2${path}`)).ok) await fetch(`http://n3${path}`);
+    };
+    if (node.name === 'n1') setInterval(() => void call(`/job-${(job += 1)}`), 1_000);
+  });
+  await cluster.run(seconds * 1_000);
+  cluster.close();
+}
+
+const logsOf = (printed: string): readonly string[] => printed.match(/(?<=\| ).*/g) ?? [];
+
+describe('folding', () => {
+  it('keeps the first and the last of similar lines between two faults, unless they are asked for', async () => {
+    const test = async (): Promise<void> => {
+      const cluster = await startCluster({ nodes: 1 }, () => {
+        let count = 0;
+        setInterval(() => console.log(`beat ${(count += 1)}`), 1_000);
+      });
+      await cluster.run(100_000);
+      cluster.faults.jumpClock('n1', 1);
+      await cluster.run(100_000);
+    };
+    expect(logsOf(await timelineOf(test))).toEqual([
+      'beat 1  [and 98 more like it, until 99.000]',
+      'beat 100',
+      'beat 101  [and 98 more like it, until 199.000]',
+      'beat 200',
+    ]);
+    expect(logsOf(await timelineOf(test, { only: /beat 7.$/g }))).toHaveLength(10);
+  });
+
+  it.each<[string, (second: number) => string | undefined, readonly string[]]>([
+    ['a count that skips', (at) => `v${at < 50 ? at : at + 1}`, ['v1', 'v49', 'v51', 'v101']],
+    [
+      'a constant that changes',
+      (at) => `term ${at === 50 ? 4 : 3}`,
+      ['term 3', 'term 4', 'term 3'],
+    ],
+    ['a silence', (at) => (at === 50 ? undefined : 'beat'), ['beat', 'beat']],
+    [
+      'a value that goes back',
+      (at) => `v${at === 50 ? 7 : at * at}`,
+      ['v1', 'v2401', 'v7', 'v10000'],
+    ],
+    [
+      'another server',
+      (at) => (at === 50 ? 'to n1' : `to m${at}`),
+      ['to m1', 'to m49', 'to n1', 'to m51', 'to m100'],
+    ],
+  ])('keeps %s', async (_, textOf, expected) => {
+    const logs = logsOf(await timelineOf(() => logEachSecond(textOf)));
+    expect(logs.map((log) => log.replace(/ {2}\[.*/, ''))).toEqual(expected);
+  });
+
+  const scattered = (second: number): string =>
+    `job-${(second * 7_919) % 101}-${(second * 37) % 73}`;
+
+  it('keeps a thing that one server has done twice', async () => {
+    const printed = await timelineOf(() => logEachSecond((at) => scattered(at === 60 ? 30 : at)));
+    expect(printed).toContain(`30.000  n1  | ${scattered(30)}\n`);
+    expect(printed).toContain(`60.000  n1  | ${scattered(30)}  [same as at 30.000]\n`);
+  });
+
+  it('keeps a thing that two servers have done', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        let second = node.name === 'n1' ? 0 : 100;
+        setInterval(() => console.log(scattered((second += 1) === 140 ? 30 : second)), 1_000);
+      });
+      await cluster.run(90_000);
+    });
+    expect(logsOf(printed).filter((log) => log === scattered(30))).toHaveLength(2);
+  });
+
+  it('keeps all lines about a thing, if it keeps one of them', async () => {
+    const textOf = (at: number): string =>
+      at % 40 === 0 ? `got job-${at}\nlater job-${at}` : `got job-${at}`;
+    const printed = await timelineOf(() => logEachSecond(textOf));
+    expect(printed).toMatch(/got job-40 .*\n.*later job-40\n/);
+  });
+
+  it("keeps what the test's error names", async () => {
+    let printed = '';
+    const test = async (): Promise<void> => {
+      await logEachSecond((at) => `finished job-${at}`);
+      throw new Error('the result of job-42 is wrong.');
+    };
+    await printTimeline(test, { print: (text) => (printed = text) }).catch(ignore);
+    expect(printed).toContain('| finished job-42 ');
+  });
+
+  it('keeps each failed call and its retry', async () => {
+    const printed = await timelineOf(() => callEachSecond((job) => job > 20 && job <= 50, 100));
+    expect(printed.match(/n2:80 GET \/job-\d+ {2}=> 503/g)).toHaveLength(30);
+    expect(printed.match(/n3:80 GET \/job-\d+ {2}=> 200/g)).toHaveLength(30);
+    expect(rowsOf(printed)).toHaveLength(65);
+  });
+
+  it.each<[string, (job: number) => boolean, number]>([
+    ['an unbroken series', (job) => job > 20, 280],
+    ['every second call', (job) => job % 2 === 0, 150],
+  ])('counts the failures of %s, if they would not fit on two screens', async (_, fails, count) => {
+    const printed = await timelineOf(() => callEachSecond(fails, 300));
+    expect(rowsOf(printed).length).toBeLessThan(20);
+    expect(printed).toMatch(new RegExp(`=> 503 .*and ${count - 2} more .* with the same outcome`));
+  });
+
+  it('keeps each type of binary message, and what comes straight back', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        if (node.name === 'n2') {
+          createTcpServer((socket) => socket.on('data', () => socket.write('ok'))).listen(7);
+          return;
+        }
+        const socket = connect(7, 'n2').resume();
+        let count = 0;
+        setInterval(() => socket.write(Uint8Array.of((count += 1) % 2, count)), 1_000);
+      });
+      await cluster.run(41_000);
+    });
+    const data = rowsOf(printed).flatMap((row) => row.match(/<.. ..>|ok/g) ?? []);
+    expect(data).toEqual(['<01 01>', 'ok', '<00 02>', 'ok', '<00 28>', 'ok', '<01 29>', 'ok']);
+  });
+});

@@ -1,0 +1,121 @@
+/** A timeline shows what servers tell each other through Folkmoot: events, queries, tags and services. */
+
+import { describe, expect, it } from 'vitest';
+
+import { createRegistry } from '../../src/registry/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
+import { ignore, rowsOf, timelineOf } from '../support/timeline-of.ts';
+
+describe('gossip on a timeline', () => {
+  it('tells whom a user event has reached, and when it arrives late or again', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 4 }, ignore);
+      cluster.crash('n4');
+      cluster.faults.pause('n3', 1_500);
+      await cluster.call('n1', (_, node) => node.emit('sold', 'item-1'));
+      await cluster.run(3_000);
+      cluster.crash('n2');
+      cluster.restart('n2');
+      await cluster.run(3_000);
+    });
+    expect(printed).toMatch(
+      /n1 {2}-> all event sold item-1 {2}=> reached n2 at 0\.\d+, n3 at 2\.000; never reached n4/,
+    );
+    expect(printed).toContain('n3  <- n1 event sold item-1  => sent at 0.500, arrives only now');
+    expect(printed).toContain('n2  <- n1 event sold item-1  => sent at 0.500, arrives again');
+  });
+
+  it('follows an event that was emitted before its server had joined', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, async (node, { restarts }) => {
+        if (restarts > 0) await node.emit('back');
+      });
+      for (const name of ['a', 'b', 'c']) await cluster.call('n1', (_, node) => node.emit(name));
+      cluster.faults.isolate(['n2']);
+      cluster.crash('n2');
+      cluster.restart('n2');
+      await cluster.run(20_000);
+      await cluster.settle();
+    });
+    expect(printed).toMatch(/n2 {2}-> all event back {2}=> reached n1 at/);
+  });
+
+  it('follows the events of a burst, which have to wait at their sender', async () => {
+    const test = async (): Promise<void> => {
+      const cluster = await startCluster({ nodes: 2 }, ignore);
+      await cluster.call('n1', (_, node) =>
+        Promise.all(Array.from({ length: 300 }, (__, at) => node.emit('item', String(at)))),
+      );
+      await cluster.run(60_000);
+    };
+    const printed = await timelineOf(test, { only: /item/ });
+    expect(printed.match(/n1 {2}-> all event item \d+ {2}=> reached n2/g)).toHaveLength(300);
+    expect(printed).not.toContain('arrives again');
+  });
+
+  it('tells that two equal events of one moment count as one', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 3 }, (node) => {
+        if (node.name !== 'n3') setTimeout(() => void node.emit('add', '1'), 1_000);
+      });
+      await cluster.run(5_000);
+    });
+    expect(printed).toContain('event add 1  => taken for the equal event of n1 at 1.000');
+  });
+
+  it('tells for each member how far a query has come', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 4 }, (node) => {
+        if (node.name !== 'n1') node.answer('load', () => `${node.name} is idle`);
+      });
+      cluster.faults.partition(['n3'], ['n1'], { isOneWay: true });
+      cluster.faults.isolate(['n4']);
+      await cluster.call('n1', (_, node) => node.query('load', 'cpu', { timeoutMs: 900 }).summary);
+    });
+    const query = rowsOf(printed).find((row) => row.includes('query'));
+    expect(query?.split(/ {2}=> |; /)).toEqual([
+      'n1  -> all query load cpu',
+      'n1 got it, but did not respond',
+      expect.stringMatching(/^n2 responded "n2 is idle" at 0\.\d+$/),
+      'n3 responded "n3 is idle", which the asker never got',
+      'n4 never got it',
+      'ended after 900 ms',
+    ]);
+  });
+
+  it('has the changes of tags and of services, but not the opening of a registry', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, async (node) => {
+        const registry = await createRegistry(node);
+        return registry.register('db', { port: 5432 });
+      });
+      await cluster.run(1_000);
+      await cluster.call('n1', (_, node) => node.setTags({ role: 'leader' }));
+      await cluster.run(1_000);
+      await cluster.call('n2', (db) => db.update({ meta: { shard: 'b' } }));
+      await cluster.run(2_000);
+      await cluster.call('n2', (db) => db.deregister());
+      await cluster.run(1_000);
+    });
+    expect(rowsOf(printed).map((row) => row.replace(/ at [\d.]+/, ''))).toEqual([
+      'n1  sets its tags: role=leader',
+      'n2  member-update n1, tags: role=leader',
+      'n2  registry: db on n2: passing, meta {"shard":"b"}  [also n1]',
+      'n2  registry: db on n2: removed  [also n1]',
+      '== the run ends',
+    ]);
+    expect(printed).toContain('instances that a registry learned of as it opened (4)');
+  });
+
+  it('names the partitions that an instance holds', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 1 }, async (node) => {
+        const registry = await createRegistry(node);
+        await registry.register('db', { port: 5432 });
+        await registry.partitions('db', { count: 3 }).own({ acquire: ignore, release: ignore });
+      });
+      await cluster.run(30_000);
+    });
+    expect(printed).toContain('registry: db on n1: passing, holds partitions 0,1,2\n');
+  });
+});
