@@ -134,6 +134,48 @@ describe('folding', () => {
     expect(printed).toMatch(new RegExp(`=> 503 .*and ${count - 2} more .* with the same outcome`));
   });
 
+  it('keeps the retry that succeeds at last, among other calls', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        let refusals = 10;
+        createServer(({ url }, response) => {
+          const isRefused = url === `/${scattered(20)}` && (refusals -= 1) >= 0;
+          response.writeHead(isRefused ? 503 : 200).end();
+        }).listen(80);
+        const call = async (path: string): Promise<void> => {
+          if (!(await fetch(`http://n2/${path}`)).ok) setTimeout(() => void call(path), 3_300);
+        };
+        let second = 0;
+        if (node.name === 'n1') setInterval(() => void call(scattered((second += 1))), 1_000);
+      });
+      await cluster.run(90_000);
+      cluster.close();
+    });
+    expect(printed).toContain(`GET /${scattered(20)}  => 200`);
+  });
+
+  it('folds a short connection as a whole, so that no request looks unanswered', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        createTcpServer((socket) => socket.on('data', () => socket.end('OK'))).listen(7);
+        let count = 0;
+        const ask = (): unknown =>
+          connect(7, 'n2')
+            .resume()
+            .write(`SET ${(count += 1)}`);
+        if (node.name === 'n1') setInterval(ask, 1_000);
+      });
+      await cluster.run(20_000);
+    });
+    expect(rowsOf(printed)).toEqual([
+      'n1  -> n2:7 #1 SET 1  [and 18 more exchanges like it, until 19.000]',
+      'n2  -> n1 #1 OK',
+      'n1  -> n2:7 #20 SET 20',
+      'n2  -> n1 #20 OK',
+      '== the run ends',
+    ]);
+  });
+
   it('keeps each type of binary message, and what comes straight back', async () => {
     const printed = await timelineOf(async () => {
       const cluster = await startCluster({ nodes: 2 }, (node) => {

@@ -27,17 +27,14 @@ describe('gossip on a timeline', () => {
 
   it('follows an event that was emitted before its server had joined', async () => {
     const printed = await timelineOf(async () => {
-      const cluster = await startCluster({ nodes: 2 }, async (node, { restarts }) => {
-        if (restarts > 0) await node.emit('back');
-      });
+      const cluster = await startCluster({ nodes: 3, join: false }, ignore);
+      await cluster.call('n3', (_, node) => node.join(['n1']));
       for (const name of ['a', 'b', 'c']) await cluster.call('n1', (_, node) => node.emit(name));
-      cluster.faults.isolate(['n2']);
-      cluster.crash('n2');
-      cluster.restart('n2');
-      await cluster.run(20_000);
-      await cluster.settle();
+      await cluster.call('n2', (_, node) => node.emit('early'));
+      await cluster.call('n2', (_, node) => node.join(['n1']));
+      await cluster.run(5_000);
     });
-    expect(printed).toMatch(/n2 {2}-> all event back {2}=> reached n1 at/);
+    expect(printed).toMatch(/n2 {2}-> all event early {2}=> reached n. at [\d.]+, n. at/);
   });
 
   it('follows the events of a burst, which have to wait at their sender', async () => {
@@ -51,6 +48,22 @@ describe('gossip on a timeline', () => {
     const printed = await timelineOf(test, { only: /item/ });
     expect(printed.match(/n1 {2}-> all event item \d+ {2}=> reached n2/g)).toHaveLength(300);
     expect(printed).not.toContain('arrives again');
+  });
+
+  it('does not take an event that is emitted twice for one that arrives twice', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, ignore);
+      for (const name of ['n1', 'n1', 'n2']) {
+        await cluster.call(name, (_, node) => node.emit('reload'));
+        await cluster.run(2_000);
+      }
+    });
+    expect(rowsOf(printed).map((row) => row.replace(/ at [\d.]+/, ''))).toEqual([
+      'n1  -> all event reload  => reached n2',
+      'n1  -> all event reload  => reached n2',
+      'n2  -> all event reload  => reached n1',
+      '== the run ends',
+    ]);
   });
 
   it('tells that two equal events of one moment count as one', async () => {
