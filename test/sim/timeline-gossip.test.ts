@@ -90,7 +90,7 @@ describe('gossip on a timeline', () => {
       'n1  -> all query load cpu',
       'n1 got it, but did not respond',
       expect.stringMatching(/^n2 responded "n2 is idle" at 0\.\d+$/),
-      'n3 responded "n3 is idle", which the asker never got',
+      'n3 responded "n3 is idle", which had not arrived by the end',
       'n4 never got it',
       'ended after 900 ms',
     ]);

@@ -128,5 +128,6 @@ function describeResponse(payload: Uint8Array): string {
 function describeSilence(receipt: Receipt | undefined): string {
   if (receipt === undefined) return 'never got it';
   if (receipt.response === undefined) return 'got it, but did not respond';
-  return `responded ${receipt.response}, which the asker never got`;
+  // A query that has enough responses ends at once, so a missing one need not be lost.
+  return `responded ${receipt.response}, which had not arrived by the end`;
 }
