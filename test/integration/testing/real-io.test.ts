@@ -3,8 +3,10 @@
 /** With `waitForIo`, programs with real files or gRPC survive drawn schedules, and each run can be repeated. */
 
 import { execFile } from 'node:child_process';
+import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { startCluster } from 'folkmoot/testing';
 import { expect, it } from 'vitest';
 import { seedOr } from '../../support/seed.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
@@ -18,4 +20,14 @@ it.each([
   const env = { DATA: folder.path, UV_THREADPOOL_SIZE: '1' };
   const { stdout } = await promisify(execFile)(process.execPath, args, { env, timeout: 450_000 });
   expect(stdout).toContain('30 schedules gave the same history twice');
+});
+
+it('real work that never ends fails the run after 30 real seconds', async () => {
+  using folder = temporaryFolder();
+  const pipe = join(folder.path, 'pipe');
+  await promisify(execFile)('mkfifo', [pipe]);
+  // Opening a named pipe waits for a writer.
+  const start = startCluster({ nodes: 1, waitForIo: true }, () => readFile(pipe));
+  await expect(start).rejects.toThrow("a server's real I/O has not ended within 30000 real ms");
+  await (await open(pipe, 'w')).close();
 });

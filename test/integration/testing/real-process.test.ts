@@ -14,6 +14,7 @@ function folderWith(folder: string, type: string, runner: string): Record<string
   return {
     [`${folder}/package.json`]: JSON.stringify({ type }),
     [`${folder}/unhandled-errors.js`]: read('unhandled-errors.js'),
+    [`${folder}/lazy.js`]: 'export const isLoaded = true;',
     [`${folder}/real-work.js`]: read('real-work.js'),
     [`${folder}/a.test.js`]: `import { test } from '${runner}';
       import { defineErrorChecks } from './unhandled-errors.js';

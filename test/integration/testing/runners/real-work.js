@@ -53,6 +53,8 @@ export function defineWorkChecks(test) {
     const warnings = await warningsOf(async () => {
       const cluster = await startCluster({ nodes: 2 }, serveWithLogs);
       await cluster.call('n1', () => fetch('http://n2/'));
+      const { loading } = await cluster.call('n1', () => ({ loading: import('./lazy.js') }));
+      await Promise.all([loading, cluster.run(60_000)]);
       await cluster.stop('n2');
       cluster.restart('n2');
       await cluster.settle();
