@@ -90,6 +90,19 @@ describe('folding', () => {
     expect(printed).toContain(`60.000  n1  | ${scattered(30)}  [same as at 30.000]\n`);
   });
 
+  it('says of a repeated call that the same was sent, because its answer may differ', async () => {
+    const printed = await timelineOf(async () => {
+      using cluster = await startCluster({ nodes: 2 }, () => {
+        createServer((_request, response) => response.end()).listen(80);
+      });
+      for (const job of [1, 2, 3, 4, 5, 6, 7, 8, 3]) {
+        await cluster.call('n1', () => fetch(`http://n2/${scattered(job)}`));
+        await cluster.run(1_000);
+      }
+    });
+    expect(printed).toMatch(new RegExp(`${scattered(3)} .*\\[the same was sent at 2\\.\\d+\\]`));
+  });
+
   it('keeps a thing that two servers have done', async () => {
     const printed = await timelineOf(async () => {
       const cluster = await startCluster({ nodes: 2 }, (node) => {

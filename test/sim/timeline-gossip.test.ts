@@ -96,6 +96,43 @@ describe('gossip on a timeline', () => {
     ]);
   });
 
+  it('does not take a late query for a later one with the same content', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, (node) => {
+        let count = 0;
+        if (node.name === 'n2') node.answer('next', () => `${(count += 1)}`);
+      });
+      const ask = () =>
+        cluster.call(
+          'n1',
+          (_, node) => void node.query('next', '', { nodes: ['n2'], timeoutMs: 900 }),
+        );
+      cluster.faults.link(['n1'], ['n2'], { delay: { kind: 'uniform', minMs: 300, maxMs: 300 } });
+      await ask();
+      await cluster.run(100);
+      await ask();
+      await cluster.run(2_000);
+    });
+    const queries = rowsOf(printed).filter((row) => row.includes('query next'));
+    expect(queries).toEqual([
+      expect.stringContaining('n2 responded "1" at'),
+      expect.stringContaining('n2 responded "2" at'),
+    ]);
+  });
+
+  it('does not say that a query never arrived if a later one has the same content', async () => {
+    const printed = await timelineOf(async () => {
+      const cluster = await startCluster({ nodes: 2 }, ignore);
+      cluster.faults.pause('n2', 300);
+      await cluster.call('n1', (_, node) => {
+        for (const timeoutMs of [900, 900]) node.query('load', '', { nodes: ['n2'], timeoutMs });
+      });
+      await cluster.run(2_000);
+    });
+    expect(printed).toContain('n2 got it');
+    expect(printed).not.toContain('never got it');
+  });
+
   it('has the changes of tags and of services, but not the opening of a registry', async () => {
     const printed = await timelineOf(async () => {
       const cluster = await startCluster({ nodes: 2 }, async (node) => {

@@ -35,13 +35,6 @@ it.each<[string, () => unknown]>([
   await expect(cluster.run(60_000)).rejects.toThrow('the code of n2 threw: nobody catches');
 });
 
-it('an error goes to the listeners of the process if no wait can report it', async () => {
-  const cluster = await startCluster({ nodes: 1 }, () => undefined);
-  const seen = new Promise((resolve) => process.once('unhandledRejection', resolve));
-  void cluster.node('n1').setTags({ large: 'x'.repeat(5_000) });
-  expect(await seen).toBeInstanceOf(Error);
-});
-
 it('a listener that only the first server adds serves all, as that of an error tracker does', async () => {
   let heard = 0;
   const cluster = await startCluster({ nodes: 2 }, (node) => {

@@ -122,6 +122,15 @@ it('HTTP/2 gets no warning on real sockets, where waitForIo would not help', () 
   expect(warningsOf(code, "sockets: 'real'")).toEqual([]);
 });
 
+it('an error that comes while a script does not wait goes to the listeners of the process', () => {
+  const program = `import { startCluster } from 'folkmoot/testing';
+    process.on('unhandledRejection', () => console.log('the runner has got it'));
+    const cluster = await startCluster({ nodes: 1 }, () => undefined);
+    cluster.node('n1').setTags({ large: 'x'.repeat(5_000) });`;
+  writeFileSync(project.path('script.mjs'), program);
+  expect(project.node(['script.mjs'])).toBe('the runner has got it\n');
+});
+
 it('a script without a known runner fails the run in spite of a listener from before it', () => {
   const program = `import { startCluster } from 'folkmoot/testing';
     process.on('unhandledRejection', () => console.log('the runner has got it'));

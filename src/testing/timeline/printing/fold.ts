@@ -79,7 +79,7 @@ class Folder {
       const entry = this.#entryOf.get(line);
       if (entry !== undefined && !shown.has(entry)) return [];
       if (entry?.first !== line) return [{ line, notes: [] }];
-      const sameAs = entry.repeats && `same as at ${seconds(entry.repeats.first.time)}`;
+      const sameAs = entry.repeats && describeRepeat(entry.repeats.first);
       return [{ line, notes: [sameAs, notes.get(entry)].filter((note) => note !== undefined) }];
     });
   }
@@ -153,6 +153,11 @@ function keptOf(series: readonly Entry[], level: Level): readonly Entry[] {
 
 function isConstant(entries: readonly Entry[]): boolean {
   return entries.every(({ content }) => content === entries[0]?.content);
+}
+
+/** Only what was sent is compared. The answer to a repeated message may differ. */
+function describeRepeat({ kind, time }: Line): string {
+  return `${kind === 'message' ? 'the same was sent at' : 'same as at'} ${seconds(time)}`;
 }
 
 function describeOddity({ isUnusual, mark, repeats }: Entry): string {

@@ -72,9 +72,7 @@ export class QueryRecorder {
   readonly #run: Run;
   /** The running queries, by asker and command. */
   readonly #running = new RecentMap<AskedQuery>();
-  /** The latest query of each asker and content. */
-  readonly #latest = new RecentMap<AskedQuery>();
-  /** The queries by asker, content and Lamport time, which only a receiver tells. */
+  /** The queries by Lamport time, asker and content. */
   readonly #byTime = new RecentMap<AskedQuery>();
   /** The receipts, by receiver and the id that the receiver has given to the query. */
   readonly #receipts = new RecentMap<Receipt>();
@@ -83,18 +81,16 @@ export class QueryRecorder {
     this.#run = run;
   }
 
-  asked(server: string, id: number, content: Content): void {
+  asked(server: string, id: number, content: Content, time: number): void {
     this.#run.totals.queries += 1;
     const query = new AskedQuery(this.#run, server, describe(content));
     this.#running.set(`${server} ${id}`, query);
-    this.#latest.set(`${server} ${query.line.text}`, query);
+    this.#byTime.set(`${time} ${server} ${query.line.text}`, query);
   }
 
   received(server: string, received: ReceivedQuery): void {
-    const key = `${received.from} ${describe(received)}`;
-    const query = this.#byTime.get(`${received.time} ${key}`) ?? this.#latest.get(key);
+    const query = this.#byTime.get(`${received.time} ${received.from} ${describe(received)}`);
     if (query === undefined) return;
-    this.#byTime.set(`${received.time} ${key}`, query);
     const receipt = query.receipts.get(server) ?? {};
     query.receipts.set(server, receipt);
     this.#receipts.set(`${server} ${received.id}`, receipt);

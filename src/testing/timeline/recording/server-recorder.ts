@@ -1,6 +1,7 @@
 /** Puts on a timeline what one server logs, sends and learns. The simulated parts of the server call it. */
 
 import type { Command } from '../../../core/input.ts';
+import type { Clocks } from '../../../core/options.ts';
 import type { CommandResult } from '../../../core/output.ts';
 import type { Address } from '../../../model/address.ts';
 import { gossipPort } from '../../../model/default-ports.ts';
@@ -97,11 +98,11 @@ export class ServerRecorder {
     };
   }
 
-  /** Called before the engine gets a command. */
-  command(id: number, command: Command): void {
+  /** Called before the engine gets a command. A query will carry the time that `clocks` has for it. */
+  command(id: number, command: Command, clocks: Clocks): void {
     const { events, queries } = this.#shared;
     if (command.kind === 'user-event') events.emitted(this.name, id, command);
-    else if (command.kind === 'query') queries.asked(this.name, id, command);
+    else if (command.kind === 'query') queries.asked(this.name, id, command, clocks.queryTime);
     else if (command.kind === 'respond') queries.responded(this.name, command);
     else if (command.kind === 'set-tags') {
       this.#add('state', `sets its tags: ${describeTagsOf(command.tags)}`);
