@@ -5,6 +5,7 @@ import { age } from './scenarios/age.ts';
 import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';
 import { changes } from './scenarios/changes.ts';
+import { churn } from './scenarios/churn.ts';
 import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
 import { detection } from './scenarios/detection.ts';
@@ -34,6 +35,7 @@ export const scenarios: readonly Scenario[] = [
   start,
   idle,
   age,
+  churn,
   memoryUse,
   join,
   detection,

@@ -65,7 +65,8 @@ export class MemberCoalescer {
       .sort((a, b) => Number(isPresentAfter(a.kind)) - Number(isPresentAfter(b.kind)));
     const groups = new Map<MemberEventKind, Buffered[]>();
     for (const buffered of [...earlier, ...effects.flatMap((effect) => effect.slice(-1))]) {
-      this.#emitted.set(buffered.member.name, buffered.kind);
+      if (buffered.kind === 'member-reap') this.#emitted.delete(buffered.member.name);
+      else this.#emitted.set(buffered.member.name, buffered.kind);
       const group = groups.get(buffered.kind);
       if (group === undefined) groups.set(buffered.kind, [buffered]);
       else group.push(buffered);

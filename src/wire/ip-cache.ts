@@ -2,8 +2,11 @@
 
 import { ipFromBytes, ipToBytes } from '../model/address.ts';
 
-/** Maximum number of IP addresses in each cache (bytes to text, and text to bytes). A full cache is cleared. */
-const textsMax = 65_536;
+/**
+ * Maximum number of IP addresses in each cache (bytes to text, and text to bytes). A full cache is cleared. The limit
+ * covers the largest tested cluster. It is no higher, because the addresses of forgotten members fill the cache too.
+ */
+const textsMax = 16_384;
 
 /** Caches IP address conversions. Every `alive` message contains an address, and the same addresses appear often. */
 export class IpCache {

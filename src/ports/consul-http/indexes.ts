@@ -20,11 +20,16 @@ const firstTime = Date.UTC(2020, 0);
 /** Maximum number of keys with their own index. Without a limit, keys of old events and services would pile up. */
 const keysMax = 100_000;
 
+/** The prefixes of the keys that end in a member's name. */
+const memberPrefixes = ['node/', 'checks/', 'offers/'];
+
 export class Indexes {
   readonly #now: () => number;
   readonly #agent: number;
   /** The index that is shared by all keys without an entry in `#byKey`. */
   #others: number;
+  /** The highest index of a reaped member. It is apart from `#others`, so that a reap changes no other index. */
+  #reaped = 0;
   readonly #waiters = new Map<string, Set<() => void>>();
   readonly #byKey = new Map<string, number>();
   #last: number;
@@ -41,7 +46,23 @@ export class Indexes {
 
   /** Returns the current index of a key. The index never decreases. */
   of(key: string): number {
-    return this.#byKey.get(nameKey(key)) ?? this.#others;
+    const own = this.#byKey.get(nameKey(key));
+    if (own !== undefined) return own;
+    const isOfMember = memberPrefixes.some((prefix) => key.startsWith(prefix));
+    return isOfMember ? Math.max(this.#others, this.#reaped) : this.#others;
+  }
+
+  /** Gives a member's keys entries of their own, so that their indexes stay when another member is reaped. */
+  addMember(name: string): void {
+    for (const key of keysOfMember(name)) this.#byKey.set(key, this.of(key));
+  }
+
+  /** Frees the keys of a reaped member. Their indexes do not decrease. */
+  removeMember(name: string): void {
+    for (const key of keysOfMember(name)) {
+      this.#reaped = Math.max(this.#reaped, this.of(key));
+      this.#byKey.delete(key);
+    }
   }
 
   /** Gives all these keys the same new index, and wakes the blocking queries on these keys. */
@@ -111,4 +132,8 @@ export class Indexes {
     const time = Math.max(0, this.#now() - firstTime) * agentsMax + this.#agent;
     return Math.max(time, this.#last + agentsMax);
   }
+}
+
+function keysOfMember(name: string): readonly string[] {
+  return memberPrefixes.map((prefix) => nameKey(prefix + name));
 }

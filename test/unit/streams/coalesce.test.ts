@@ -167,6 +167,15 @@ describe('member events that are coalesced', () => {
     // Of the first it was forgotten that it was told before, when there was one too many.
     expect(story.events.map(({ members }) => members.map(({ name }) => name))).toEqual([['n0']]);
   });
+
+  it('are not remembered for reaped members, which would push out the live ones', () => {
+    const story = memberStory();
+    const reaped = Array.from({ length: emittedMembersMax }, (_, at) => reap(`n${at}`));
+    story.at(0, join('a'), ...reaped).run();
+    story.events.length = 0;
+    story.at(0, join('a')).run();
+    expect(story.events).toEqual([]);
+  });
 });
 
 const reap = (name: string) => memberEvent('member-reap', name);

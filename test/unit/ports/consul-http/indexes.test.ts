@@ -28,6 +28,16 @@ describe('an index', () => {
     expect(indexes.of('service/db')).toBe(before);
   });
 
+  it('of a reaped member does not go back, and the reap changes no other index', () => {
+    const indexes = indexesOf();
+    indexes.addMember('Quiet');
+    indexes.touch(['node/Pod', 'checks/Pod', 'offers/Pod']);
+    const keys = ['node/Pod', 'checks/pod', 'offers/pod', 'offers/quiet', 'health/web', 'checks'];
+    const before = keys.map((key) => indexes.of(key));
+    indexes.removeMember('Pod');
+    expect(keys.map((key) => indexes.of(key))).toEqual(before);
+  });
+
   it('never goes back, whatever the clock does, and is higher after a restart', () => {
     const step = fc.record({
       key: fc.constantFrom('a', 'b', 'c'),
