@@ -8,6 +8,7 @@ import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Cause } from '../model/fact.ts';
 import type { OptionNaming } from '../model/option-name.ts';
 import type { SeedSource } from '../seeds/source.ts';
+import type { CloseCallbacks } from './close-callbacks.ts';
 import type { SeedStats } from './joining/join-reports.ts';
 import { optionError } from './options/option-values.ts';
 import type { NodeLogger } from './logger.ts';
@@ -81,6 +82,7 @@ export interface NodeInternals {
   readonly seeder: NodeSeeder;
   /** The tasks that `stop` and `await using` run in parallel, before the node leaves the cluster. */
   readonly beforeLeave: Set<BeforeLeave>;
+  readonly onClose: CloseCallbacks;
   /** A hook that `join` calls after a successful join. `join` waits for the hook before it resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** Which address to advertise instead, if no ack has arrived at the advertised one. */
@@ -101,6 +103,8 @@ export interface NodeInternals {
   metrics?: unknown;
   /** The handler of the RPC command `folkmoot-doctor`. The RPC server stores it here. */
   doctor?: unknown;
+  /** The changes that observers ask for. The first request creates the feed, and all RPC ports share it. */
+  observerFeed?: unknown;
 }
 
 /** The URL of this module. It is `undefined` if esbuild has bundled the program into one CommonJS file. */

@@ -36,7 +36,7 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * ```
  */
 export function leaveOnExit(node: FolkmootNode): () => void {
-  const { commands, isSimulated } = internalsOf(node);
+  const { commands, isSimulated, onClose } = internalsOf(node);
   if (isSimulated) return () => undefined;
   const { leaveSync } = commands;
   if (leaveSync === undefined) {
@@ -48,7 +48,7 @@ export function leaveOnExit(node: FolkmootNode): () => void {
   const guest: Guest = { unref: () => node.unref(), leave: () => leaveSync(leaveMsMax) };
   const undo = (): void => watch.delete(guest);
   watch.add(guest);
-  void node.closed.then(undo); // Never rejects.
+  onClose.add(guest, undo);
   return undo;
 }
 

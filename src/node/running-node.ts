@@ -6,6 +6,7 @@ import type { Command } from '../core/input.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import { formatAddress } from '../model/address.ts';
+import { Deferred } from '../model/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/member.ts';
 import type { StatusChange } from '../model/status-change.ts';
@@ -37,6 +38,7 @@ import type { Follower, Following, FollowOptions } from './follow.ts';
 import { MemberFollowers } from './member-followers.ts';
 import { FirstJoin } from './messaging/first-join.ts';
 import { Inbox } from './messaging/inbox.ts';
+import { CloseCallbacks } from './close-callbacks.ts';
 import { internals } from './internals.ts';
 import type { NodeInternals } from './internals.ts';
 import { messagingOf, obeyDelegates } from './messaging/messaging.ts';
@@ -134,18 +136,16 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     this.#projection = projection;
     this.#followers = new MemberFollowers(this, projection.view.changed$, options.logger);
     this.#commands = commands;
-    this[internals] = internalsOfParts(parts);
+    const closed = new Deferred<CloseReason>();
+    this.closed = closed.promise;
+    this[internals] = internalsOfParts(parts, this.closed);
     const { interfaces } = options.host;
     this.#addressWatch = new AddressWatch(runtime.advertised.ip, interfaces, options.logger);
-    this.closed = new Promise((resolve) => {
-      projection.lifecycle.state$.subscribe({
-        next: (state) => {
-          if (state === 'leaving' || state === 'shutdown') this[internals].seeder.close();
-        },
-        complete: () => {
-          resolve(this.#close());
-        },
-      });
+    projection.lifecycle.state$.subscribe({
+      next: (state) => {
+        if (state === 'leaving' || state === 'shutdown') this[internals].seeder.close();
+      },
+      complete: () => void this.#close().then(closed.resolve, closed.reject),
     });
   }
 
@@ -364,7 +364,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 }
 
-function internalsOfParts(parts: NodeParts): NodeInternals {
+function internalsOfParts(parts: NodeParts, closed: Promise<CloseReason>): NodeInternals {
   const { options, projection, runtime, commands } = parts;
   const { sharing, snapshot } = options.runtime;
   const readiness = new Readiness();
@@ -390,6 +390,7 @@ function internalsOfParts(parts: NodeParts): NodeInternals {
     shortages,
     seeder: new Seeder(parts, readiness),
     beforeLeave: new Set(),
+    onClose: new CloseCallbacks(closed),
     startedAt: processNow(),
     requests: new RequestTally(),
   };

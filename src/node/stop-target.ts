@@ -4,7 +4,7 @@
  */
 
 import type { FolkmootNode, StopOptions } from './api.ts';
-import { internals } from './internals.ts';
+import { internals, internalsOf } from './internals.ts';
 
 /** The key of a registry's lifetimes. The registry is a higher layer, so the key cannot be imported. */
 const lifetimes = Symbol.for('folkmoot.lifetimes');
@@ -20,9 +20,8 @@ export class StopTarget {
   constructor(target: Target) {
     this.#weak = new WeakRef(target);
     this.#running = target;
-    if (!(internals in target)) return;
-    // Only a node has `internals`, and its `closed` never rejects.
-    void (target as unknown as FolkmootNode).closed.then(() => (this.#running = undefined));
+    if (internals in target)
+      internalsOf(target).onClose.add(this, () => (this.#running = undefined));
   }
 
   get isCollected(): boolean {

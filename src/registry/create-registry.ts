@@ -149,7 +149,12 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
       ].filter((id) => id.endsWith(idSuffix)),
     pause: (ms, signal) => abortable(pauseFor(ms, undefined, signal ? { signal } : {}), signal),
   });
-  const readiness = new CatalogueReadiness({ node, internals, catalogue });
+  // Take over the wait of a closed registry. Otherwise such waits would pile up on a node that is not ready.
+  const readiness =
+    catalogue.readiness?.hasCaughtUp === false
+      ? catalogue.readiness
+      : new CatalogueReadiness({ node, internals, catalogue });
+  catalogue.readiness = readiness;
   internals.afterJoin = (signal) => readiness.catchUp(signal);
   const detach = attach(registrations, feed);
   return {

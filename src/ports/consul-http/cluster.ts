@@ -1,6 +1,6 @@
 /** The view of the cluster that the HTTP endpoints read. The view also holds the indexes for blocking queries. */
 
-import { from as fromPromise, Subscription } from 'rxjs';
+import { Subscription } from 'rxjs';
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import type { Member } from '../../model/member.ts';
@@ -83,8 +83,11 @@ export class ConsulCluster {
     };
     this.texts = listTexts(this.context);
     this.cache = new ResponseCache(this.indexes, this.context.own);
-    for (const member of node.members.values()) this.#note(member, member.status);
-    this.#subscription.add(fromPromise(node.closed).subscribe(() => this.close()));
+    for (const member of node.members.values()) {
+      this.#note(member, member.status);
+      this.indexes.addMember(member.name);
+    }
+    internalsOf(node).onClose.add(this, () => this.close());
     this.#subscription.add(
       registry.changed$.subscribe((services) => this.#servicesChanged(services)),
     );
@@ -92,6 +95,7 @@ export class ConsulCluster {
       node.status$.subscribe(({ member, from, to }) => {
         if (this.#note(member, to)) this.#nodeChanged(member.name);
         else if (isWell(from) !== isWell(to)) this.indexes.touch(this.#keysOfHealth(member.name));
+        if (to === 'none') this.indexes.removeMember(member.name);
       }),
     );
     this.#subscription.add(

@@ -112,7 +112,7 @@ export async function openConsulHttp(
   }
   const handler = consulHandler(node, options, actions);
   const { connectionsMax } = consulHttpLimits;
-  const { shortages } = internalsOf(node);
+  const { shortages, onClose } = internalsOf(node);
   const refused = shortages.refused.bind(shortages, 'HTTP');
   const setting = { listen, tls, connectionsMax, refused };
   const server = new ConsulHttpServer(setting, handler, () => handler.close());
@@ -122,7 +122,6 @@ export async function openConsulHttp(
     handler.close();
     throw error;
   }
-  // Neither `closed` nor `close()` rejects, so no `catch` is needed.
-  void node.closed.then(() => server.close());
+  onClose.add(server, () => void server.close()); // `close` never rejects.
   return server;
 }

@@ -60,7 +60,6 @@ export async function openDns(
     (lacking) => internals.shortages.refused('DNS', lacking),
   );
   await server.open();
-  // Neither `closed` nor `close()` rejects, so no `catch` is needed.
-  void node.closed.then(() => server.close());
+  internals.onClose.add(server, () => void server.close()); // `close` never rejects.
   return server;
 }

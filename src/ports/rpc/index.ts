@@ -37,8 +37,7 @@ export async function serveRpc(
     withShortages(node, log),
   );
   await server.open();
-  // Close the server when the node shuts down. No `catch` is needed, because `closed` and `close` never reject.
-  void node.closed.then(() => server.close());
+  internalsOf(node).onClose.add(server, () => void server.close()); // `close` never rejects.
   return server;
 }
 

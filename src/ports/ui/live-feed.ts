@@ -24,8 +24,7 @@ export class LiveFeed {
 
   constructor(sources: UiSources) {
     this.#sources = { ...sources, now: Date.now };
-    // `closed` never rejects, so no `catch` is needed.
-    void sources.node.closed.then(() => this.close());
+    internalsOf(sources.node).onClose.add(this, () => this.close());
   }
 
   get size(): number {

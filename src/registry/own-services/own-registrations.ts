@@ -3,7 +3,7 @@
  * are created or replaced by id. They can also be saved, so that a later process can resume them.
  */
 
-import { EMPTY, merge } from 'rxjs';
+import { EMPTY, endWith, ignoreElements, merge, takeUntil } from 'rxjs';
 
 import type { CheckStart } from '../../checks/check-spec.ts';
 import { InOrder } from '../../checks/in-order.ts';
@@ -40,6 +40,8 @@ export class OwnRegistrations {
     const { registrations, view, tools, host } = parts;
     const { index } = view;
     followPanicThreshold(tools.node, view, registrations);
+    // The node outlives the registry, and its subscribers would keep the registry in memory.
+    const ended$ = view.changed$.pipe(ignoreElements(), endWith(undefined));
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
@@ -50,7 +52,7 @@ export class OwnRegistrations {
       },
       instance: (node, id) => index.instance(node, id),
       nodeRecord: (node) => index.nodeRecord(node),
-      changed$: merge(view.changed$, host?.node?.member$ ?? EMPTY),
+      changed$: merge(view.changed$, host?.node?.member$ ?? EMPTY).pipe(takeUntil(ended$)),
     });
   }
 

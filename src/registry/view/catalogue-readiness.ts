@@ -1,6 +1,7 @@
 /** Tracks whether a node's registry has received the services of its cluster. */
 
 import { merge, mergeAll, tap } from 'rxjs';
+import type { Observable } from 'rxjs';
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { isAhead, noVersion } from '../../catalogue/order.ts';
@@ -11,13 +12,16 @@ import { abortable } from '../../node/abort.ts';
 import type { WaitOptions } from '../../node/abort.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeInternals } from '../../node/internals.ts';
-import type { NodeCatalogue } from './node-catalogue.ts';
+import type { CatalogueStore } from './catalogue-store.ts';
 import { waitUntil } from '../lookup/wait-for.ts';
 
 export interface CatalogueReadinessOptions {
   readonly node: Pick<FolkmootNode, 'name' | 'members' | 'isReady' | 'ready' | 'state'>;
   readonly internals: Pick<NodeInternals, 'commands' | 'feed' | 'readiness'>;
-  readonly catalogue: Pick<NodeCatalogue, 'store' | 'owners$'>;
+  readonly catalogue: {
+    readonly store: CatalogueStore;
+    readonly owners$: Observable<ReadonlySet<string>>;
+  };
 }
 
 export class CatalogueReadiness {
@@ -30,6 +34,10 @@ export class CatalogueReadiness {
     this.#first = this.#begin();
     // Avoid an unhandled rejection. The promise rejects only if the node ends, and `ready` reports that error.
     this.#first.catch(() => undefined);
+  }
+
+  get hasCaughtUp(): boolean {
+    return this.#hasCaughtUp;
   }
 
   get isReady(): boolean {

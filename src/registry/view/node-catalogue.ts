@@ -8,6 +8,7 @@ import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.t
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 import { optionError } from '../../node/options/option-values.ts';
+import type { CatalogueReadiness } from './catalogue-readiness.ts';
 import { CatalogueStore } from './catalogue-store.ts';
 
 export class NodeCatalogue {
@@ -16,6 +17,8 @@ export class NodeCatalogue {
       'a service of a member cannot be read and is left out: it may need a later release';
     this.#internals.log.warn({ name, id }, text);
   });
+  /** The readiness of the most recent registry. */
+  readiness: CatalogueReadiness | undefined;
   readonly #owners = new Subject<ReadonlySet<string>>();
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;

@@ -25,6 +25,7 @@ import type { Cause } from '../../../src/model/fact.ts';
 import type { Member, MemberStatus } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import type { CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
+import { CloseCallbacks } from '../../../src/node/close-callbacks.ts';
 import { internals } from '../../../src/node/internals.ts';
 import type { NodeInternals, RegistryFeed } from '../../../src/node/internals.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
@@ -129,6 +130,7 @@ export class FakeNode implements RegistryNode {
         reached: async () => 'searching' as const,
         close: () => undefined,
       },
+      onClose: new CloseCallbacks(new Promise(() => undefined)),
       startedAt: 0,
       requests: new RequestTally(),
     };

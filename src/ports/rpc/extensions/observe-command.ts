@@ -30,15 +30,21 @@ export function observeCommand(
   node: FolkmootNode,
   registry: () => Readiness | undefined,
 ): RpcExtension {
-  let feed: ObserverFeed | undefined;
   return {
     ask: async (body) => {
       const cursor = cursorOf(body);
       // Refuse the request until the node is ready. The client then keeps its old data and asks another member.
       await demandReady(registry() ?? node);
-      return (feed ??= new ObserverFeed(node)).next(cursor);
+      return feedOf(node).next(cursor);
     },
   };
+}
+
+/** A feed follows the node until it closes, so a feed for each port would outlive its port. */
+function feedOf(node: FolkmootNode): ObserverFeed {
+  const internals = internalsOf(node);
+  internals.observerFeed ??= new ObserverFeed(node);
+  return internals.observerFeed as ObserverFeed; // Only this function sets `observerFeed`.
 }
 
 class ObserverFeed {

@@ -8,6 +8,7 @@ import {
   merge,
   of,
   startWith,
+  takeLast,
   takeUntil,
   tap,
 } from 'rxjs';
@@ -92,7 +93,8 @@ function records$(
       ...members,
       ...services,
     })),
-    takeUntil(node.closed),
+    // Not `node.closed`: a promise cannot drop a callback, so it would retain every connection that has asked.
+    takeUntil(node.state$.pipe(takeLast(1))),
   );
 }
 

@@ -1,0 +1,33 @@
+/**
+ * Tells short-lived objects, such as ports, that the node has closed. They must not wait for `node.closed`: a promise
+ * cannot drop a callback, so the node would keep each of them in memory for the rest of its life.
+ */
+export class CloseCallbacks {
+  readonly #owners = new Set<WeakRef<object>>();
+  readonly #callbacks = new WeakMap<object, () => void>();
+  #isClosed = false;
+
+  constructor(closed: Promise<unknown>) {
+    void closed.then(() => this.#run()); // `node.closed` never rejects.
+  }
+
+  /**
+   * Calls `callback` when the node has closed, unless `owner` has been collected by then. An owner that is in use is
+   * never collected: a server is held by its socket, and a subscriber by its source. Each owner has one callback.
+   */
+  add(owner: object, callback: () => void): void {
+    if (this.#isClosed) return queueMicrotask(callback);
+    for (const known of this.#owners) if (known.deref() === undefined) this.#owners.delete(known);
+    this.#owners.add(new WeakRef(owner));
+    this.#callbacks.set(owner, callback);
+  }
+
+  #run(): void {
+    this.#isClosed = true;
+    for (const known of this.#owners) {
+      const owner = known.deref();
+      if (owner !== undefined) this.#callbacks.get(owner)?.();
+    }
+    this.#owners.clear();
+  }
+}
