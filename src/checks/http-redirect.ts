@@ -14,8 +14,23 @@ const redirectsMax = 10;
 const changingMethod = new Set([301, 302, 303]);
 const keepingMethod = new Set([307, 308]);
 
-/** Headers that are removed when a redirect leads to another host. */
-const ofOneHost = new Set(['authorization', 'cookie', 'host']);
+const credentials = ['authorization', 'cookie'];
+
+type Headers = HttpProbe['headers'];
+
+function without(headers: Headers, names: readonly string[]): Headers {
+  const kept = Object.entries(headers).filter(([name]) => !names.includes(name.toLowerCase()));
+  return Object.fromEntries(kept);
+}
+
+/** A check of an `https:` URL sends no credentials in clear text. A redirect back to TLS gets them again. */
+function headersToSend(
+  checked: string,
+  { url, headers }: Pick<HttpProbe, 'url' | 'headers'>,
+): Headers {
+  const hasLeftTls = new URL(checked).protocol === 'https:' && new URL(url).protocol === 'http:';
+  return hasLeftTls ? without(headers, credentials) : headers;
+}
 
 /** Sends the request, and follows its redirects. Rejects as {@link exchange} does. */
 export async function followed(
@@ -25,7 +40,8 @@ export async function followed(
 ): Promise<HttpAnswer> {
   let asked = probe;
   for (let count = 0; ; count += 1) {
-    const answer = await exchange(asked, signal, closer);
+    const headers = headersToSend(probe.url, asked);
+    const answer = await exchange({ ...asked, headers }, signal, closer);
     const next = redirected(asked, answer);
     if (next === undefined) return answer;
     if (count === redirectsMax) throw new Error(`more than ${redirectsMax} redirects`);
@@ -41,10 +57,8 @@ function redirected(probe: HttpProbe, { status, location }: HttpAnswer): HttpPro
   const url = new URL(location, probe.url);
   if (url.protocol !== 'http:' && url.protocol !== 'https:') return undefined;
   const isSameHost = url.host === new URL(probe.url).host;
-  const headers = Object.entries(probe.headers).filter(
-    ([name]) => isSameHost || !ofOneHost.has(name.toLowerCase()),
-  );
-  const { body, ...rest } = { ...probe, url: url.href, headers: Object.fromEntries(headers) };
+  const headers = isSameHost ? probe.headers : without(probe.headers, [...credentials, 'host']);
+  const { body, ...rest } = { ...probe, url: url.href, headers };
   if (changingMethod.has(status))
     return { ...rest, method: probe.method === 'HEAD' ? 'HEAD' : 'GET' };
   return body === undefined ? rest : { ...rest, body };

@@ -3,7 +3,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import { createServer as createHttp2Server, createSecureServer } from 'node:http2';
 import type { Http2ServerRequest, Http2ServerResponse } from 'node:http2';
 import { createServer as createTlsServer } from 'node:https';
-import { createServer as createTcpServer } from 'node:net';
+import { connect, createServer as createTcpServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import type { CheckProbe } from '../../../src/checks/check-spec.ts';
 import { runHttpProbe } from '../../../src/checks/http-probe.ts';
@@ -97,6 +97,48 @@ describe('an HTTP check', () => {
       status: 'critical',
       output: expect.stringMatching(/more than 10 redirects/),
     });
+  });
+
+  it('sends no credentials in clear text after a redirect from TLS', async () => {
+    const seen: unknown[] = [];
+    const redirect: RequestListener = ({ url, headers }, response) => {
+      seen.push([url, headers.authorization, headers.cookie, headers.accept]);
+      const next = {
+        '/start': `http://${headers.host}/clear`,
+        '/clear': `https://${headers.host}/end`,
+      };
+      const location = new Map(Object.entries(next)).get(url ?? '');
+      response.writeHead(location === undefined ? 200 : 301, location ? { location } : {}).end();
+    };
+    await using plain = await listening(createServer(redirect));
+    await using secure = await listening(createTlsServer(certificates.server, redirect));
+    // Another port counts as another host. So one port serves both schemes, which is like the ports 80 and 443.
+    const tlsHandshake = 22;
+    await using both = await listening(
+      createTcpServer((socket) =>
+        socket.once('data', (first: Buffer) => {
+          const { port } = first[0] === tlsHandshake ? secure : plain;
+          const behind = connect(port, '127.0.0.1').on('error', () => undefined);
+          behind.write(first);
+          socket.pipe(behind).pipe(socket);
+        }),
+      ),
+    );
+    const headers = { Authorization: 'secret', Cookie: 'id=1', Accept: '*/*' };
+    const check = async (url: string) => {
+      const given = { url, headers, redirects: true, tls: { ca: certificates.ca } };
+      expect((await runHttpProbe(probe(0, given), signal)).status).toBe('passing');
+      return seen.splice(0);
+    };
+    expect(await check(`https://127.0.0.1:${both.port}/start`)).toEqual([
+      ['/start', 'secret', 'id=1', '*/*'],
+      ['/clear', undefined, undefined, '*/*'],
+      ['/end', 'secret', 'id=1', '*/*'],
+    ]);
+    expect(await check(`http://127.0.0.1:${both.port}/clear`)).toEqual([
+      ['/clear', 'secret', 'id=1', '*/*'],
+      ['/end', 'secret', 'id=1', '*/*'],
+    ]);
   });
 
   it('looks for its expression in the body', async () => {
