@@ -5,7 +5,8 @@ import { parseIp } from '../model/address.ts';
 /** Returns the addresses of `host` from the content of a hosts file. */
 export function hostsEntries(host: string, hosts: string): readonly string[] {
   const wanted = host.toLowerCase();
-  return wordsByLine(hosts.toLowerCase())
+  return linesWith(wanted, hosts.toLowerCase())
+    .map(wordsOf)
     .filter((words) => words.includes(wanted, 1))
     .map(([address = '']) => parseIp(address))
     .filter((ip) => ip !== undefined);
@@ -41,11 +42,25 @@ export function withOverrides(
   return `${resolvConf}\n${search}\noptions ${RES_OPTIONS}`;
 }
 
+/** Searches the text instead of splitting it, because a hosts file that blocks advertising has 100,000 lines. */
+function linesWith(word: string, text: string): readonly string[] {
+  const lines: string[] = [];
+  let found = text.indexOf(word);
+  while (found >= 0) {
+    const start = text.lastIndexOf('\n', found) + 1;
+    const end = text.indexOf('\n', found);
+    if (end < 0) return [...lines, text.slice(start)];
+    lines.push(text.slice(start, end));
+    found = text.indexOf(word, end + 1);
+  }
+  return lines;
+}
+
 function wordsByLine(text: string): readonly (readonly string[])[] {
-  return text.split('\n').map((line) =>
-    line
-      .replace(/[#;].*/, '')
-      .trim()
-      .split(/\s+/),
-  );
+  return text.split('\n').map(wordsOf);
+}
+
+function wordsOf(line: string): readonly string[] {
+  const withoutComment = line.replace(/[#;].*/, '');
+  return withoutComment.trim().split(/\s+/);
 }

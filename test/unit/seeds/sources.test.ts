@@ -1,5 +1,8 @@
 /** How seeds are read, and which names a look-up asks for. */
 
+import { Session } from 'node:inspector/promises';
+import type { HeapProfiler } from 'node:inspector';
+
 import { describe, expect, it } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
@@ -115,5 +118,31 @@ describe('a look-up', () => {
     const hosts =
       '10.0.0.1\tweb Peers\r\n# 10.0.0.2 peers\n10.0.0.3 other # peers\n  fd00::4 peers\npeers\n';
     expect(hostsEntries('PEERS', hosts)).toEqual(['10.0.0.1', 'fd00::4']);
+    expect(hostsEntries('peers', '10.0.0.1 peers.test\n10.0.0.2 peers')).toEqual(['10.0.0.2']);
+  });
+
+  it('makes no garbage for the other lines of a large hosts file', async () => {
+    const lines = Array.from({ length: 150_000 }, (_, at) => `0.0.0.0 ads-${at}.example`);
+    const hosts = [...lines, '127.0.0.1 localhost'].join('\n');
+    const bytes = await bytesAllocatedBy(() => {
+      expect(hostsEntries('localhost', hosts)).toEqual(['127.0.0.1']);
+    });
+    expect(bytes).toBeLessThan(2 * hosts.length);
   });
 });
+
+async function bytesAllocatedBy(work: () => void): Promise<number> {
+  const session = new Session();
+  session.connect();
+  const withGarbage: object = {
+    includeObjectsCollectedByMinorGC: true,
+    includeObjectsCollectedByMajorGC: true,
+  };
+  await session.post('HeapProfiler.startSampling', withGarbage);
+  work();
+  const { profile } = await session.post('HeapProfiler.stopSampling');
+  session.disconnect();
+  const sizeOf = ({ selfSize, children }: HeapProfiler.SamplingHeapProfileNode): number =>
+    children.reduce((sum, child) => sum + sizeOf(child), selfSize);
+  return sizeOf(profile.head);
+}
