@@ -122,7 +122,8 @@ export class DnsServer implements AsyncDisposable {
   }
 
   async #listenTcp(address: Address, host: string | undefined): Promise<Server> {
-    const server = createServer((socket) => this.#accept(socket));
+    // Without `noDelay`, the second of two responses would wait for the client's delayed ACK of the first.
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
     await listen('DNS', address, server, () => server.listen({ host, port: address.port }));
     server.on('error', () => undefined);
     return server;

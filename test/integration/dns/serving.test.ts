@@ -123,6 +123,20 @@ describe('by TCP', () => {
     expect(client.counts).toEqual([300, 1, 2]);
   });
 
+  it('an answer does not wait until the client has acknowledged the previous one', async () => {
+    const client = new Client();
+    const readsByRound: number[] = [];
+    for (let round = 1; round <= 40; round += 1) {
+      client.socket.write(Buffer.concat(['1.test', '2.test'].map(framed)));
+      let reads = 0;
+      for (; client.counts.length < 2 * round; reads += 1) await once(client.socket, 'data');
+      readsByRound.push(reads);
+    }
+    // The server shares this thread, so it has written both answers before the client reads. The first rounds do not
+    // count, because Linux acknowledges at once on a new connection.
+    expect(readsByRound.slice(20)).toContain(1);
+  });
+
   it('a silent client is disconnected after a timeout, and one that sends a malformed query at once', async () => {
     const junk = new Client();
     junk.socket.write(Buffer.from([0, 1, 0]));
