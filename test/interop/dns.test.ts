@@ -23,6 +23,8 @@ import { waitFor } from '../support/wait-for.ts';
 
 const run = promisify(execFile);
 const addresses = ['127.0.0.1', '127.0.0.2'] as const;
+/** The addresses of the instances of `db`. */
+const hostNames = ['db-1.example.test', 'db-2.example.test'];
 /** The instances of `shop` share one address, and each answers with its weight. */
 const shopWeights = [1, 10, 100, 512];
 let shops: { id: string; port: number; weight: number }[] = [];
@@ -54,13 +56,19 @@ async function setUp(startAgent: () => Promise<void>): Promise<void> {
 
 async function startFolkmoot(): Promise<void> {
   const service = { service: 'web', port: ports.web };
+  const databases = hostNames.map((address) => ({ service: 'db', id: address, address, port: 1 }));
   const other = { ...service, id: 'web-2', address: addresses[1], tags: ['v1'], weight: 3 };
   crew.add(
     await startFolkmootAgent({
       name: 'n1',
       flags: [`-dns-addr=127.0.0.1:${ports.dns}`, '-dns-domain=folkmoot', '-dns-domain=consul'],
       config: {
-        services: [service, other, ...shops.map((shop) => ({ ...shop, service: 'shop' }))],
+        services: [
+          service,
+          other,
+          ...databases,
+          ...shops.map((shop) => ({ ...shop, service: 'shop' })),
+        ],
       },
     }),
   );
@@ -83,7 +91,9 @@ async function startConsul(): Promise<void> {
     Port: port,
     Weights: { Passing: weight, Warning: weight },
   }));
-  for (const body of [...ofShop, service, other]) await consul.put('agent/service/register', body);
+  const databases = hostNames.map((Address) => ({ Name: 'db', ID: Address, Address, Port: 1 }));
+  for (const body of [...databases, ...ofShop, service, other])
+    await consul.put('agent/service/register', body);
   await waitFor(async () => ((await consul.get('catalog/service/web')) as unknown[]).length === 2);
 }
 
@@ -249,10 +259,18 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     'answers the queries that unbound forwards',
     async () => {
       const own = `server:\n  interface: 127.0.0.1@${ports.resolver}\n  use-syslog: no\n  chroot: ""\n  username: ""\n  directory: "${home}"\n  pidfile: ""\n`;
-      await start('unbound', own + linesFor('unbound'), ['-d', '-c', 'FILE']);
+      // With this zone, unbound resolves the host names without asking the Internet.
+      const records = hostNames.map((name) => `${name}. 60 A 127.0.0.1\n`).join('');
+      await writeFile(join(home, 'zone'), `. 60 SOA ns.test. me.test. 1 60 60 60 60\n${records}`);
+      const root = 'auth-zone:\n  name: "."\n  zonefile: "zone"\n  for-downstream: no\n';
+      await start('unbound', own + root + linesFor('unbound'), ['-d', '-c', 'FILE']);
       const resolver = new Resolver({ timeout: 1_000, tries: 1 });
       resolver.setServers([`127.0.0.1:${ports.resolver}`]);
       await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);
+      for (const service of ['db.service.folkmoot', '_db._tcp.service.folkmoot']) {
+        const targets = (await resolver.resolveSrv(service)).map(({ name }) => name);
+        expect(targets.toSorted()).toEqual(hostNames);
+      }
     },
   );
 
