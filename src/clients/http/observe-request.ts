@@ -1,7 +1,7 @@
 /** Reports a `node:http` request to tracers and other observers, without affecting the request. */
 
 import { errorMonitor } from 'node:events';
-import type { ClientRequest } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 import { requestInfo, requestOutcome } from '../routing/request-operation.ts';
@@ -23,17 +23,19 @@ export function observeRequest(
     return;
   }
   let error: Error | undefined;
-  let status: number | undefined;
+  let response: IncomingMessage | undefined;
   let link: ServiceLink | undefined;
   request.once('socket', (socket) => (link = linkOf(socket)));
-  onStatus(request, (code) => (status = code));
+  onStatus(request, (_, received) => (response = received));
   // Use `errorMonitor`, which only observes errors. An `error` listener would count as handling the error. Node would
   // then not throw an error that the user has left unhandled.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });
   request.once('close', () => {
-    operation.end(requestOutcome({ error, status, peer: link?.instance }));
+    // If the server cuts a body off, only the response has an error. It also has one if the caller stops reading.
+    if (request.socket?.readableEnded === true) error ??= response?.errored ?? undefined;
+    operation.end(requestOutcome({ error, status: response?.statusCode, peer: link?.instance }));
   });
   operation.run(send);
 }

@@ -59,5 +59,6 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
 function typeOf(failure: Error | string): string {
   if (typeof failure === 'string') return failure;
   const { code } = failure as NodeJS.ErrnoException;
-  return code ?? failure.name;
+  // The code of a `DOMException`, such as `TimeoutError`, is a number.
+  return typeof code === 'string' ? code : failure.name;
 }

@@ -77,6 +77,27 @@ describe('a request by undici', () => {
     await agent.close();
   });
 
+  it('has a span that names a timeout', async () => {
+    await using server = await testServer('a', () => undefined);
+    const dispatcher = new Agent().compose(registryInterceptor(registryOf([server.instance])));
+    const signal = AbortSignal.timeout(100);
+    await expect(fetch(url, { dispatcher, signal })).rejects.toThrow('timeout');
+    await waitFor(() => kept.named('GET log'));
+    expect(kept.named('GET log')?.attributes['error.type']).toBe('TimeoutError');
+    await dispatcher.destroy();
+  });
+
+  it('has a failed span if the body is cut off', async () => {
+    await using server = await testServer('a', ({ socket }, response) => {
+      response.write('begun', () => socket.end());
+    });
+    const dispatcher = new Agent().compose(registryInterceptor(registryOf([server.instance])));
+    await expect((await fetch(url, { dispatcher })).text()).rejects.toThrow('terminated');
+    await waitFor(() => kept.named('GET log'));
+    expect(kept.named('GET log')?.status.code).toBe(SpanStatusCode.ERROR);
+    await dispatcher.destroy();
+  });
+
   it('has no span after tracing is turned off', async () => {
     await using server = await testServer('a');
     const agent = new Agent().compose(registryInterceptor(registryOf([server.instance])));
@@ -110,6 +131,29 @@ describe('a request by node:http', () => {
         'error.type': '503',
         'network.peer.port': server.port,
       },
+    });
+    agent.destroy();
+  });
+
+  it('has no failed span if the caller stops reading', async () => {
+    await using server = await testServer('a', (_, response) => void response.write('begun'));
+    const agent = new RegistryAgent(registryOf([server.instance]));
+    const request = get(url, { agent }, () => request.destroy());
+    await waitFor(() => kept.named('GET log'));
+    expect(kept.named('GET log')?.status.code).toBe(SpanStatusCode.UNSET);
+    agent.destroy();
+  });
+
+  it('has a failed span if the body is cut off', async () => {
+    await using server = await testServer('a', ({ socket }, response) => {
+      response.write('begun', () => socket.end());
+    });
+    const agent = new RegistryAgent(registryOf([server.instance]));
+    await ask(agent);
+    await waitFor(() => kept.named('GET log'));
+    expect(kept.named('GET log')).toMatchObject({
+      status: { code: SpanStatusCode.ERROR },
+      attributes: { 'http.response.status_code': 200, 'error.type': 'ECONNRESET' },
     });
     agent.destroy();
   });
