@@ -16,7 +16,7 @@ import { leftoversOfCheck, leftoversOfService } from './consul-leftovers.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The parsing rules. Script checks are allowed, because a configuration file can run scripts anyway. */
-const rules = { scriptChecks: true };
+const rules = { scriptChecks: true, takesUnknownStatus: true };
 
 /** Parses a service. A definition with a `service` field is in Folkmoot's format. Any other is in Consul's format. */
 export function declaredService(fields: Fields, where: string, warn: Warn): ServiceInput {

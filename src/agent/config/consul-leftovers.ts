@@ -53,6 +53,10 @@ export function leftoversOfCheck(definition: Definition, check: NamedCheck): rea
   if (bytes !== undefined && bytes !== check.outputBytesMax) {
     notes.push(`output_max_size is ${JSON.stringify(bytes)}, but ${check.outputBytesMax} is used`);
   }
+  const status = fields.get('status');
+  if (status !== undefined && status !== check.initialStatus) {
+    notes.push(`status is ${JSON.stringify(status)}, but ${check.initialStatus} is used`);
+  }
   return [...leftoversOfAny(definition), ...notes];
 }
 

@@ -21,6 +21,8 @@ import type { Fields } from './body-fields.ts';
 import { ConsulError } from './consul-request.ts';
 
 export interface CheckRules {
+  /** Whether an unknown first status means `critical`. Consul loads one from a file, but refuses it over HTTP. */
+  readonly takesUnknownStatus?: boolean;
   /** Whether clients may register checks that run a script. */
   readonly scriptChecks: boolean;
 }
@@ -149,7 +151,7 @@ function converted(
     id,
     title: textAt(fields, 'Name') || defaults.title,
     ...(notes !== '' && { notes }),
-    initialStatus: statusOf(fields),
+    initialStatus: statusOf(fields, rules),
     ...(afterMs !== undefined && {
       deregisterCriticalAfterMs: Math.max(consulMsMin.deregisterAfter, afterMs),
     }),
@@ -266,10 +268,11 @@ function timeAt(fields: Fields, name: string): number | undefined {
   return ms === undefined ? undefined : Math.min(Math.ceil(ms), checkTimeMsMax);
 }
 
-function statusOf(fields: Fields): CheckStatus {
+function statusOf(fields: Fields, rules: CheckRules): CheckStatus {
   const text = textAt(fields, 'Status');
   if (text === '' || text === 'critical') return 'critical';
   if (text === 'passing' || text === 'warning') return text;
+  if (rules.takesUnknownStatus === true) return 'critical';
   throw fieldError(fields, 'Status', `Invalid check status: '${text}'`);
 }
 

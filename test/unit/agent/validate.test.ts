@@ -226,7 +226,7 @@ describe('a refusal', () => {
   it.each([
     [withCheck({ ...tcp, interval: '5' }), '(check.interval: "5")'],
     [withCheck({ tcp: 'localhost:80' }), '(interval is not set)'],
-    [withCheck({ ...tcp, status: 'ok' }), '(check.status: "ok")'],
+    [withCheck({ ...tcp, status: 7 }), '(check.status: 7)'],
     [withCheck({ udp: 'localhost:53', interval: '5s' }), '(check.udp: "localhost:53")'],
     [{ service: { name: 'web', checks: [tcp, { ...tcp, ttl: '1m' }] } }, '(checks.1.ttl: "1m")'],
     [{ service: { name: 'web', tags: ['a', 7] } }, '(tags: 7)'],
@@ -309,6 +309,14 @@ describe('a part of a file that has no effect', () => {
       'timeout is ignored in a check of the kind ttl.',
     ],
     [{ 'a.json': withCheck({ ...tcp, interval: '100ms' }) }, 'interval is 100ms, but 1s is used.'],
+    [
+      { 'a.json': withCheck({ ...tcp, status: 'failing' }) },
+      'status is "failing", but critical is used.',
+    ],
+    [
+      { 'a.json': { check: { name: 'c', ...tcp, status: 'ok' } } },
+      'status is "ok", but critical is used.',
+    ],
     [
       { 'a.json': { check: { name: 'c', ...tcp, deregister_critical_service_after: '1h' } } },
       'is ignored in a check of the node.',
