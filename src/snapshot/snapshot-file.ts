@@ -255,7 +255,8 @@ export class SnapshotFile {
     } catch (error) {
       compaction.undo();
       this.#compactAt = this.#options.now() + recoveryIntervalMs;
-      this.#failed('the snapshot file cannot be compacted; its folder has to be writable', error);
+      const remedy = 'its folder has to be writable, and a container has to mount the folder';
+      this.#failed(`the snapshot file cannot be compacted; ${remedy}`, error);
       return false;
     }
     this.#isLost = false;

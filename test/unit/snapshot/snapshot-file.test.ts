@@ -230,6 +230,15 @@ describe('compaction', () => {
     expect(world.file.stats.compactions).toBe(1);
   });
 
+  it('that cannot replace the file names a mount as a cause', async () => {
+    const world = await openWorld(new MemoryDisk(), { compactBytesMin: 500 });
+    await world.tell(joined('a', at(1)), { eventTime: 1 });
+    world.disk.broken.add('rename');
+    await grow(world, 485);
+    await step(world);
+    expect(JSON.stringify(world.notes)).toMatch(/cannot be compacted; .* has to mount the folder/);
+  });
+
   it.each(['create', 'sync', 'rename'] as const)(
     'that fails at its %s leaves the old file; it is appended to, and compacted later',
     async (operation) => {
