@@ -11,7 +11,21 @@ export function explanationText(reasons: Reasons, now: number): string {
   const steps = chain.map(
     ({ at, text }, index) => `${timeText(at)}  ${(agos[index] ?? '').padEnd(width)}  ${text}`,
   );
-  return [headline(reasons, now), ...steps, ...remarks(reasons)].join('\n');
+  const lines = [headline(reasons, now), ...steps, ...referrals(reasons), ...remarks(reasons)];
+  return lines.join('\n');
+}
+
+/** Names the member that knows the reason for a failure, if that is another one. Gossip carries only the verdict. */
+export function referrals({
+  name,
+  observer,
+  chain,
+}: Pick<Reasons, 'name' | 'observer' | 'chain'>): string[] {
+  const facts = chain.flatMap(({ entries }) => entries.map(({ fact }) => fact));
+  const verdict = facts.findLast((fact) => fact.kind === 'node-failed');
+  if (verdict?.cause.kind !== 'gossip' || verdict.from === '' || verdict.from === observer)
+    return [];
+  return [`${verdict.from} knows the reason: ask it why ${name} has failed, or read its log.`];
 }
 
 function headline({ name, observer, status, since }: Reasons, now: number): string {

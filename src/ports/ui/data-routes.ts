@@ -1,5 +1,6 @@
 /** The data that the web page fetches on demand. Live updates come from `live-feed.ts`. */
 
+import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
 import type { CheckOutput } from '../../model/service.ts';
 import type { OutputsAnswer } from '../../model/status-history.ts';
@@ -40,8 +41,10 @@ function outputsOf(
 }
 
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {
-  const { chain, gaps, refutedBefore } = node.why(name);
+  const reasons = node.why(name);
+  const { chain, gaps, refutedBefore } = reasons;
   const remarks = [
+    ...referrals(reasons),
     ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier suspicions.`] : []),
     ...(gaps.includes('dropped') ? ['Earlier steps are no longer in the journal.'] : []),
   ];

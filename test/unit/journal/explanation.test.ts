@@ -226,6 +226,19 @@ describe('a failed member', () => {
     );
   });
 
+  it('refers to the member that knows the reason, unless this node knows it', () => {
+    const lastLine = (verdict: readonly Fact[]) =>
+      explanationText(reasons([...arrival(), ...verdict]), 5_000)
+        .split('\n')
+        .at(-1);
+    expect(lastLine(failed(4_000, gossip, 'a'))).toBe(
+      'a knows the reason: ask it why web has failed, or read its log.',
+    );
+    expect(lastLine(failed(4_000, ranOut))).toContain('So us declared it failed');
+    expect(lastLine(failed(4_000, gossip, ''))).toContain('somebody declared it failed');
+    expect(lastLine(failed(4_000, gossip))).toContain('us declared it failed');
+  });
+
   it('names nodes instead of addresses where it knows them', () => {
     const peer = { ...claim(1), address: { ip: '10.0.0.2', port: 7_946 } };
     const told = reasons([
