@@ -275,14 +275,16 @@ class ServiceResolver implements experimental.Resolver {
 /** The watch itself has no `where`, because it would report neither the rejected instances nor a recovery from an error. */
 function narrowed(
   usable: readonly ServiceInstance[],
-  { where, target }: ResolverParts,
+  { where, target, options }: ResolverParts,
 ): { readonly instances: readonly ServiceInstance[]; readonly whyEmpty: string } {
   const instances = where ? usable.filter(where.accepts) : usable;
   const error = where?.errorAmong(() => usable);
   if (error !== undefined) return { instances: [], whyEmpty: error.message };
   if (instances.length > 0) return { instances, whyEmpty: '' };
   const counts = where ? `; ${usable.length} found${rejectedText(usable.length)}` : '';
-  const whyEmpty = `No instance of ${target.path} can be used now${counts}. See whether it is registered and its checks pass, or set waitForReady.`;
+  // The watch does not report changes in other zones, so a count of their instances would go stale.
+  const zone = options.zone === undefined ? '' : ` in the zone ${options.zone}`;
+  const whyEmpty = `No instance of ${target.path}${zone} can be used now${counts}. See whether it is registered and its checks pass, or set waitForReady.`;
   return { instances, whyEmpty };
 }
 

@@ -95,7 +95,9 @@ const wrapped = (registry: Registry) =>
     waitFor: registry.waitFor.bind(registry),
   }) as Registry;
 
-describe.each<[string, (registry: Registry, options: Pick<ClientOptions, 'where'>) => Call]>([
+describe.each<
+  [string, (registry: Registry, options: Pick<ClientOptions, 'where' | 'zone'>) => Call]
+>([
   ['a dispatcher', (...given) => byDispatcher(registryDispatcher(...given))],
   [
     'an interceptor',
@@ -134,6 +136,13 @@ describe.each<[string, (registry: Registry, options: Pick<ClientOptions, 'where'
     node.withdraw('a', 'log');
     await turn();
     await expect(call()).rejects.toMatchObject(failure('ERR_NO_INSTANCE', /where rejects 2\./));
+  });
+
+  it('names a zone that excludes the instances which the predicate accepts', async () => {
+    const { registry } = await open(portOf);
+    const call = callerOf(registry, { where: isNew, zone: 'eu' });
+    const message = isGrpc ? /in the zone eu/ : /2 healthy instances are excluded by the zone eu\./;
+    await expect(call()).rejects.toMatchObject(failure('ERR_NO_INSTANCE', message));
   });
 
   it('fails while the predicate throws for a usable instance, and harms no other client', async () => {
