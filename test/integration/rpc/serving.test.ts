@@ -41,6 +41,21 @@ async function serve(
 }
 
 describe('a program that serves RPC', () => {
+  it('refuses an oversized request, and the client names the limit', async () => {
+    await using crew = new Crew();
+    const { client, server } = await serve(crew, 'a', {}, { authKey: 'secret' });
+    await expect(client.emit('deploy', new Uint8Array(2_000_000))).rejects.toMatchObject({
+      code: 'ERR_RPC_CONNECTION',
+      message: expect.stringMatching(
+        /request event has 2000\d+ bytes.* at most 1048576\. Send less\.$/,
+      ),
+    });
+    const stranger = crew.add(await connectRpc({ address: addressOf(server) }));
+    await expect(stranger.emit('deploy', new Uint8Array(20_000))).rejects.toThrow(
+      /request event has 200\d+ bytes.* at most 16384 while it waits for an auth key/,
+    );
+  });
+
   it('refuses no event of 64 clients that pipeline, and keeps the order of each client', async () => {
     await using crew = new Crew();
     const { node, server } = await serve(crew, 'a');

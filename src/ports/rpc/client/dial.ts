@@ -44,9 +44,10 @@ export function connectionError(
   { host, port }: RpcAddress,
   reason: string,
   cause?: unknown,
+  remedy = 'Check that an agent runs there, and that this is its RPC port (7373 by default).',
 ): FolkmootError {
   const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
-  const text = `The RPC port of the agent at ${address}: ${reason}. Check that an agent runs there, and that this is its RPC port (7373 by default).`;
+  const text = `The RPC port of the agent at ${address}: ${reason}. ${remedy}`;
   return new FolkmootError('ERR_RPC_CONNECTION', text, { address, reason }, { cause });
 }
 

@@ -95,6 +95,8 @@ export class RpcConnection {
   readonly #running = new Map<number, StreamListener<unknown>>();
   readonly #socket: Socket;
   #lastSeq = 0;
+  /** Whether the agent has shown that it needs no auth key, or no further one. */
+  #isAdmitted = false;
   /** Handles the next MessagePack value from the agent. Headers and bodies have different handlers. */
   #take: (value: Uint8Array) => void = (value) => this.#takeHeader(value);
   #loss: FolkmootError | undefined;
@@ -102,8 +104,8 @@ export class RpcConnection {
   private constructor(options: RpcConnectionOptions, socket: Socket) {
     this.#options = options;
     this.#socket = socket;
-    socket.on('close', () => this.#end(this.#lose('the agent closed the connection')));
-    socket.on('error', (cause) => this.#lose(cause.message, cause));
+    socket.on('close', () => this.#end(this.#cutOff('the agent closed the connection')));
+    socket.on('error', (cause) => this.#cutOff(cause.message, cause));
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
   }
 
@@ -250,6 +252,7 @@ export class RpcConnection {
     const { call, cancelTimeout, resolve, reject } = waiting;
     this.#waiting.delete(seq);
     cancelTimeout();
+    if (error === '' && call.command !== 'handshake') this.#isAdmitted = true;
     if (error === '') resolve(body);
     else reject(new FolkmootError('ERR_RPC', error, { command: call.command, error, body }));
   }
@@ -263,9 +266,30 @@ export class RpcConnection {
   }
 
   /** Records why the connection ended. The first reason is kept. */
-  #lose(reason: string, cause?: unknown): FolkmootError {
-    this.#loss ??= connectionError(this.#options.address, reason, cause);
+  #lose(reason: string, cause?: unknown, remedy?: string): FolkmootError {
+    this.#loss ??= connectionError(this.#options.address, reason, cause, remedy);
     return this.#loss;
+  }
+
+  /**
+   * Records that the agent has ended the connection, which is also how it refuses an oversized request. The client sends
+   * such a request anyway, because Serf's agent has no limit.
+   */
+  #cutOff(reason: string, cause?: unknown): FolkmootError {
+    const remedies = Array.from(this.#waiting.values(), ({ call }) => this.#sizeRemedy(call));
+    return this.#lose(
+      reason,
+      cause,
+      remedies.find((remedy) => remedy !== undefined),
+    );
+  }
+
+  #sizeRemedy({ command, request: { length } }: Call<unknown>): string | undefined {
+    const { requestBytesMax, strangerBytesMax } = rpcLimits;
+    const size = `The request ${command} has ${length} bytes, and a Folkmoot agent takes at most`;
+    if (length > requestBytesMax) return `${size} ${requestBytesMax}. Send less.`;
+    if (length <= strangerBytesMax || this.#isAdmitted) return undefined;
+    return `${size} ${strangerBytesMax} while it waits for an auth key. If it has a key, give that.`;
   }
 
   #end(error: FolkmootError): void {
