@@ -1,4 +1,4 @@
-/** Lets an `AbortSignal` abort the wait for a promise. */
+/** Waits for a promise in a way that can be given up, and then leaves nothing behind. */
 
 import { Deferred } from '../model/deferred.ts';
 
@@ -16,6 +16,19 @@ export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal):
   } finally {
     waiters.delete(waiter);
     signal.removeEventListener('abort', onAbort);
+  }
+}
+
+/** Like `Promise.race`, for a promise `lasting` that can lose many races. */
+export async function raceLasting<T>(lasting: Promise<T>, brief: Promise<T>): Promise<T> {
+  const waiters = waitersOf(lasting);
+  const waiter = new Deferred<T>();
+  waiters.add(waiter);
+  brief.then(waiter.resolve, waiter.reject);
+  try {
+    return await waiter.promise;
+  } finally {
+    waiters.delete(waiter);
   }
 }
 

@@ -10,6 +10,7 @@ import type { NodeLogger } from '../../node/logger.ts';
 import type { ResolvedOptions } from '../../node/options/options.ts';
 import { parseSeeds } from '../../node/seeding/seed-options.ts';
 import type { Mdns } from '../../seeds/mdns/mdns.ts';
+import { raceLasting } from '../../system/until-aborted.ts';
 import type { JoinPlan } from '../config/resolve-joins.ts';
 import { componentLogger } from './component-logger.ts';
 
@@ -110,7 +111,8 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
       {},
       `Join failed: ${whyAlone(seeder)}, retrying in ${formatGoDuration(retryIntervalMs)}`,
     );
-    stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
+    const retried = pause(retryIntervalMs, signal).then(() => 'tried' as const);
+    stage = await raceLasting(met, retried);
   }
   if (stage === 'met') {
     // The agent knows another member, so log a count of at least 1. `joins` can still be 0: the statistics might lag,

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { internalsOf } from '../../node/internals.ts';
+import { raceLasting } from '../../system/until-aborted.ts';
 import type { AgentHost } from '../agent-host.ts';
 import { printable } from '../commands/printable.ts';
 import type { Agent } from './agent.ts';
@@ -37,7 +38,10 @@ export async function notifyReady(
   const over = new AbortController();
   const ready = (services?.registry ?? node).ready().then(() => true);
   const isReadyWithin = (ms: number): Promise<boolean> =>
-    Promise.race([ready, host.pause(ms, over.signal).then(() => false)]);
+    raceLasting(
+      ready,
+      host.pause(ms, over.signal).then(() => false),
+    );
   try {
     if (await isReadyWithin(bootWaitMsMax)) return void (await tell('--ready'));
     let shown = statusOf(agent, minMembers);

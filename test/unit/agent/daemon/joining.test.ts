@@ -1,5 +1,7 @@
 /** What an agent logs while it retries a join, and when it gives up. */
 
+import { queryObjects } from 'node:v8';
+
 import { describe, expect, it } from 'vitest';
 
 import type { JoinPlan } from '../../../../src/agent/config/resolve-joins.ts';
@@ -65,6 +67,16 @@ describe('a join that is tried until it works', () => {
       'Join failed: a: connection refused. Start it, retrying in 30s',
       'Join completed. Synced with 1 initial agents',
     ]);
+  });
+
+  it('keeps nothing of its attempts while it stays alone', async () => {
+    const attempts = 5_000;
+    const { setting } = story({ failures: Infinity, retriesMax: attempts });
+    const before = queryObjects(Promise, { format: 'count' });
+    await joinUntilItWorks(setting);
+    expect(queryObjects(Promise, { format: 'count' }) - before).toBeLessThan(attempts / 10);
+    // This use keeps the seeder in memory, as the node does.
+    expect(await setting.seeder.reached('tried')).toBe('tried');
   });
 
   it('says nothing of failures if a seed answers at once', async () => {
