@@ -27,9 +27,10 @@ it(
 );
 
 it('reaped members do not make the heap grow', { timeout: 300_000 }, async () => {
-  // The days lie 16,000 addresses apart, so the cache of addresses is about equally full on both.
-  const fleet = { podsPerDay: 2_000, days: [6, 22], journalEntriesMax: 100 };
-  const program = '../../../bench/swarm/churn-process.mjs';
-  const [early, late] = (await outputOf(program, JSON.stringify(fleet))) as [number, number];
-  expect(late - early).toBeLessThan(2);
+  // The cache of addresses is cleared every eight days. So compare the lowest heaps of two such periods.
+  const periodFrom = (first: number) => Array.from({ length: 9 }, (_, day) => first + day);
+  const days = [...periodFrom(4), ...periodFrom(20)];
+  const fleet = JSON.stringify({ podsPerDay: 2_000, days, journalEntriesMax: 100 });
+  const heapsMb = (await outputOf('../../../bench/swarm/churn-process.mjs', fleet)) as number[];
+  expect(Math.min(...heapsMb.slice(9)) - Math.min(...heapsMb.slice(0, 9))).toBeLessThan(2);
 });
