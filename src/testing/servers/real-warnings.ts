@@ -21,11 +21,9 @@ let hasWarnedOfWork = false;
 
 /** Call this from the asynchronous hook `init`, and pass that hook. */
 export function warnOfRealTimer(hook: (...args: never[]) => void): void {
-  const frames = framesBelow(hook);
-  const caller = frames.find((frame) => !timerFrame.test(frame));
+  const caller = framesBelow(hook).find((frame) => !timerFrame.test(frame));
   // Node.js and test runners need real timers for their own work.
   if (caller === undefined || nodeFrame.test(caller) || runnerFrame.test(caller)) return;
-  if (frames.some((frame) => loggerFrame.test(frame))) return;
   warnOfUsage(
     `A simulated server has started a real timer ${caller.trim()}. Virtual time does not move that timer. A timer function stays real if a module has stored it before the run, as in "const sleep = promisify(setTimeout)". Look the global function up at each call, or require that module inside the server's code.`,
   );
@@ -45,10 +43,9 @@ function isWorkOfServer(stack: readonly string[]): boolean {
   }
   // The frames above the first one of Node.js are those of the simulator's hook.
   const frames = stack.slice(stack.findIndex((frame) => nodeFrame.test(frame)));
-  const caller = frames.find((frame) => !nodeFrame.test(frame));
-  if (caller !== undefined) return !runnerFrame.test(caller);
+  const hasCaller = frames.some((frame) => !nodeFrame.test(frame));
   // Any other work without a caller continues an operation that was judged when it began.
-  return frames.some((frame) => streamFrame.test(frame));
+  return hasCaller || frames.some((frame) => streamFrame.test(frame));
 }
 
 /** Returns the callers of `callee`, as lines of a stack trace. */
