@@ -15,12 +15,13 @@ export function exclusionText(
     registry.resolve(service, { ...selection, minHealthy: 0, ...filter }).length;
   const byZone = zone === undefined ? {} : { zone };
   const byTag = tag === undefined ? {} : { tag };
-  const healthy = count({});
-  if (healthy === 0 || count({ ...byZone, ...byTag }) > 0) return undefined;
+  const accepted = count({});
+  if (accepted === 0 || count({ ...byZone, ...byTag }) > 0) return undefined;
   const filters = [
-    ...(count(byZone) < healthy ? [`the zone ${zone}`] : []),
-    ...(count(byTag) < healthy ? [`the tag ${tag}`] : []),
+    ...(count(byZone) < accepted ? [`the zone ${zone}`] : []),
+    ...(count(byTag) < accepted ? [`the tag ${tag}`] : []),
   ];
-  const subject = healthy === 1 ? '1 healthy instance is' : `${healthy} healthy instances are`;
+  const kind = selection.healthy === false ? 'instance' : 'healthy instance';
+  const subject = accepted === 1 ? `1 ${kind} is` : `${accepted} ${kind}s are`;
   return `${subject} excluded by ${filters.join(' and ')}`;
 }

@@ -11,12 +11,12 @@ import { FakeNode, turn } from '../../registry/fake-node.ts';
 const checks = 'See whether it is registered and its checks pass';
 
 it.each([
-  ['us', 'log', '2 healthy instances are excluded by the zone us. Widen the selection'],
-  [undefined, 'v3.log', '2 healthy instances are excluded by the tag v3. Widen'],
+  ['us', 'log', `2 healthy instances are excluded by the zone us. ${checks}`],
+  [undefined, 'v3.log', '2 healthy instances are excluded by the tag v3.'],
   ['eu', 'v2.log', '2 healthy instances are excluded by the zone eu and the tag v2.'],
-  ['us', 'stable.log', '2 healthy instances are excluded by the zone us. Widen'],
-  ['us', 'db', checks],
-  ['us', 'none', checks],
+  ['us', 'stable.log', '2 healthy instances are excluded by the zone us.'],
+  ['us', 'db', `known. ${checks}`],
+  ['us', 'none', `known. ${checks}`],
 ])('in the zone %s, a request for %s fails with: %s', async (zone, name, text) => {
   const node = new FakeNode();
   await using registry = await node.open();
@@ -29,4 +29,16 @@ it.each([
   onTestFinished(() => agent.destroy());
   const [error] = await once(get(`http://${name}.service.folkmoot/`, { agent }), 'error');
   expect(error).toMatchObject({ code: 'ERR_NO_INSTANCE', message: expect.stringContaining(text) });
+});
+
+it('does not call an instance healthy if the client accepts any', async () => {
+  const node = new FakeNode();
+  await using registry = await node.open();
+  node.setMember('a', 'alive');
+  node.offer('a', 'db', { port: 80, zone: 'eu', mode: 'maintenance' });
+  await turn();
+  const agent = new RegistryAgent(registry, { zone: 'us', healthy: false });
+  onTestFinished(() => agent.destroy());
+  const [error] = await once(get('http://db.service.folkmoot/', { agent }), 'error');
+  expect(String(error)).toContain('1 instance is excluded by the zone us');
 });
