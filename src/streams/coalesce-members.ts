@@ -10,6 +10,9 @@ import type { MemberEvent } from './member-events.ts';
 /** Maximum number of members whose last emitted event is remembered. The oldest entry is dropped first. */
 export const emittedMembersMax = 100_000;
 
+/** Maximum number of reaped members that are remembered, so that a burst does not report their removal again. */
+export const reapedMembersMax = 1_000;
+
 type MemberEventKind = MemberEvent['kind'];
 
 /** An event of one member, buffered until the burst of events is over. */
@@ -32,6 +35,8 @@ interface Burst {
 export class MemberCoalescer {
   readonly #bursts = new Map<string, Burst>();
   readonly #emitted = new BoundedMap<string, MemberEventKind>(emittedMembersMax);
+  /** Apart from the others, because most of these names never return. */
+  readonly #reaped = new BoundedMap<string, MemberEventKind>(reapedMembersMax);
 
   get size(): number {
     return this.#bursts.size;
@@ -57,7 +62,7 @@ export class MemberCoalescer {
    */
   flush(): readonly MemberEvent[] {
     const effects = Array.from(this.#bursts, ([name, burst]) =>
-      netEffect(burst, this.#emitted.get(name)),
+      netEffect(burst, this.#emitted.get(name) ?? this.#reaped.get(name)),
     );
     this.#bursts.clear();
     const earlier = effects
@@ -65,13 +70,22 @@ export class MemberCoalescer {
       .sort((a, b) => Number(isPresentAfter(a.kind)) - Number(isPresentAfter(b.kind)));
     const groups = new Map<MemberEventKind, Buffered[]>();
     for (const buffered of [...earlier, ...effects.flatMap((effect) => effect.slice(-1))]) {
-      if (buffered.kind === 'member-reap') this.#emitted.delete(buffered.member.name);
-      else this.#emitted.set(buffered.member.name, buffered.kind);
+      this.#remember(buffered);
       const group = groups.get(buffered.kind);
       if (group === undefined) groups.set(buffered.kind, [buffered]);
       else group.push(buffered);
     }
     return [...groups].map(([kind, group]) => eventOf(kind, group));
+  }
+
+  #remember({ kind, member: { name } }: Buffered): void {
+    if (kind === 'member-reap') {
+      this.#emitted.delete(name);
+      this.#reaped.set(name, kind);
+    } else {
+      this.#reaped.delete(name);
+      this.#emitted.set(name, kind);
+    }
   }
 }
 

@@ -168,7 +168,15 @@ describe('member events that are coalesced', () => {
     expect(story.events.map(({ members }) => members.map(({ name }) => name))).toEqual([['n0']]);
   });
 
-  it('are not remembered for reaped members, which would push out the live ones', () => {
+  it('do not report the removal of a member again that returns and is reaped within one burst', () => {
+    const story = memberStory();
+    story.at(0, join('a'), reap('a')).run();
+    story.events.length = 0;
+    story.at(0, join('a'), memberEvent('member-failed', 'a'), reap('a')).run();
+    expect(story.events).toEqual([]);
+  });
+
+  it('are not remembered for many reaped members, which would push out the live ones', () => {
     const story = memberStory();
     const reaped = Array.from({ length: emittedMembersMax }, (_, at) => reap(`n${at}`));
     story.at(0, join('a'), ...reaped).run();
