@@ -5,6 +5,9 @@
 export class CloseCallbacks {
   readonly #owners = new Set<WeakRef<object>>();
   readonly #callbacks = new WeakMap<object, () => void>();
+  readonly #collected = new FinalizationRegistry<WeakRef<object>>((known) =>
+    this.#owners.delete(known),
+  );
   #isClosed = false;
 
   constructor(closed: Promise<unknown>) {
@@ -17,8 +20,9 @@ export class CloseCallbacks {
    */
   add(owner: object, callback: () => void): void {
     if (this.#isClosed) return queueMicrotask(callback);
-    for (const known of this.#owners) if (known.deref() === undefined) this.#owners.delete(known);
-    this.#owners.add(new WeakRef(owner));
+    const known = new WeakRef(owner);
+    this.#owners.add(known);
+    this.#collected.register(owner, known);
     this.#callbacks.set(owner, callback);
   }
 
