@@ -1,6 +1,8 @@
 /** A property test plays thousands of clusters in one process, so none may stay in memory. */
 
+import { once } from 'node:events';
 import { createServer, get } from 'node:http';
+import http2 from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -55,4 +57,13 @@ it('the simulator frees a cluster whose start has failed', () =>
     // Vitest would keep the error, and its stack holds the cluster.
     expect(await start.then(String, String)).toContain('a bug');
     return server;
+  }));
+
+it('the simulator frees a closed cluster that has an open HTTP/2 stream', () =>
+  expectFreed(async () => {
+    using cluster = await startCluster({ nodes: 2, waitForIo: true }, () => {
+      http2.createServer((_request, response) => response.write('more follows')).listen(80);
+    });
+    await cluster.call('n1', () => once(http2.connect('http://n2').request(), 'data'));
+    return cluster;
   }));

@@ -3,6 +3,8 @@
 import { scrypt, scryptSync, subtle } from 'node:crypto';
 import { stat } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:http2';
+import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { createGunzip, gunzip, gzip, gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
@@ -58,4 +60,14 @@ it('a file is closed if its server crashes while it opens', async () => {
 it('waitForIo must be a boolean', async () => {
   const options = { nodes: 1, waitForIo: 'false' as never };
   await expect(startCluster(options, () => undefined)).rejects.toThrow(/waitForIo/);
+});
+
+it('a server can answer with respondWithFile', async () => {
+  using cluster = await startCluster({ nodes: 2, waitForIo: true }, () => {
+    createServer()
+      .on('stream', (stream) => stream.respondWithFile(import.meta.filename))
+      .listen(80);
+  });
+  const body = await cluster.call('n1', () => text(connect('http://n2').request()));
+  expect(body).toBe(await readFile(import.meta.filename, 'utf8'));
 });

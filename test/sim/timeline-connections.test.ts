@@ -233,3 +233,20 @@ describe('other data on a timeline', () => {
     expect(printed).toContain('SET old  => sent at 0.700, arrives after the message of 0.750');
   });
 });
+
+it.each([
+  ['stalls', { 'content-length': '100' }, false, true],
+  ['is cut off', { 'transfer-encoding': 'chunked' }, false, true],
+  ['ends later', { 'transfer-encoding': 'chunked' }, true, false],
+])('a timeline tells whether a body is whole if it %s', async (how, headers, ends, isMarked) => {
+  const printed = await timelineOf(async () => {
+    using cluster = await withHttp((_request, response) => {
+      response.writeHead(200, headers).write('part');
+      if (how !== 'stalls') setTimeout(() => (ends ? response.end() : response.destroy()), 50);
+    });
+    await cluster.call('n1', () => fetch('http://n2/'));
+    await cluster.run(1_000);
+  });
+  expect(printed).toContain('=> 200 part');
+  expect(printed.includes('the body never ended')).toBe(isMarked);
+});

@@ -2,7 +2,7 @@
 
 import { createServer, get } from 'node:http';
 import { PassThrough } from 'node:stream';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { Deferred } from '../../src/model/deferred.ts';
 import { createRegistry } from '../../src/registry/index.ts';
@@ -88,3 +88,25 @@ it.each([0, 1, 2, 5, 50])(
     await expect(cluster.settle()).resolves.toBeUndefined();
   },
 );
+
+it('a listener calls a mock of process.exit', async () => {
+  using exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
+  await startCluster({ nodes: 1 }, () => {
+    listen('unhandledRejection', () => process.exit(1));
+    reject();
+  });
+  expect(exit.mock.calls).toEqual([[1]]);
+});
+
+it('a function that each server has added hears an error once', async () => {
+  const listener = vi.fn<() => void>();
+  const cluster = await startCluster({ nodes: 3 }, () => listen('unhandledRejection', listener));
+  await cluster.call('n1', reject);
+  expect(listener).toHaveBeenCalledOnce();
+});
+
+it('the failure shows a reason that is no error', async () => {
+  const reason = Object.assign(Object.create(null), { code: 7 }) as Error;
+  const start = startCluster({ nodes: 1 }, () => void Promise.reject(reason));
+  await expect(start).rejects.toThrow(/the code of n1 threw: .*code: 7/);
+});

@@ -53,5 +53,6 @@ function listenersFromOutside(event: FatalEvent): readonly ErrorListener[] {
 }
 
 function allListeners(event: FatalEvent): readonly ErrorListener[] {
-  return process.rawListeners(event) as ErrorListener[];
+  // Each server may have added the same function, which a real process would have once.
+  return [...new Set(process.rawListeners(event) as ErrorListener[])];
 }

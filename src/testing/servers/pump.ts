@@ -83,7 +83,10 @@ export class Pump {
   async #realWorkDone(): Promise<void> {
     await this.#realWork.done();
     if (!this.#realWork.isPending) return;
-    this.#cluster.fail(`a server's real I/O has not ended within ${realWaitMsMax} real ms`);
+    const hint = 'Virtual time stands still meanwhile, so no timer can end a loop of such work';
+    this.#cluster.fail(
+      `a server's real I/O has not ended within ${realWaitMsMax} real ms. ${hint}`,
+    );
   }
 
   #wake(): void {

@@ -1,6 +1,7 @@
 /** Notices what simulated processes start in the real world: timers, and work with files, zlib, cryptography or HTTP/2. */
 
 import { createHook } from 'node:async_hooks';
+import { access } from 'node:fs';
 
 import { microtasksDone } from './microtasks-done.ts';
 import { warnOfRealTimer, warnOfRealWork } from './real-warnings.ts';
@@ -52,10 +53,14 @@ export class RealResources {
       if (this.#areTimersVirtual()) warnOfRealTimer(this.#callbacks.init);
     } else if (fileRequests.has(type)) {
       began();
+      if (type === 'FSREQCALLBACK' && realWork.isAwaited)
+        watchNativeRead(resource, () => this.#ended(id));
     } else if (type === 'ZLIB') {
       watchMethod(resource, 'write', began);
     } else if (cryptoJob.test(type)) {
       watchMethod(resource, 'run', began);
+    } else if (type === 'HTTP2STREAM') {
+      tcp?.network.http2Handles.add(resource);
     } else if (type === 'HTTP2SESSION' && tcp !== undefined && !realWork.isAwaited) {
       warnOfRealWork();
     }
@@ -82,6 +87,18 @@ export class RealResources {
 function waitOneTurn(work: RealWork): void {
   work.began();
   outsideProcesses(() => void microtasksDone().then(() => work.ended())); // Never rejects.
+}
+
+/**
+ * `respondWithFile` of HTTP/2 reads its file in native code. Such a request has no callback, so no hook tells its end.
+ * This waits for a later request instead, which is exact if the pool has one thread.
+ */
+function watchNativeRead(request: object, ended: () => void): void {
+  const check = (): void => {
+    if (!('oncomplete' in request)) access('.', ended);
+  };
+  // Any other request gets its callback right after it is created.
+  outsideProcesses(() => void Promise.resolve().then(check)); // Never rejects.
 }
 
 /** Calls `onWork` whenever the method has begun work in the thread pool. */

@@ -7,7 +7,8 @@ const framesMax = 30;
 
 /** Matches the frames between the creation of a timer and the code that has asked for it. */
 const timerFrame = /node:(internal\/)?(async_hooks|timers)|new Promise \(/;
-const nodeFrame = /[( ]node:|\(<anonymous>\)/;
+/** The package graceful-fs counts too, because it only wraps the functions and streams of Node.js. */
+const nodeFrame = /[( ]node:|\(<anonymous>\)|graceful-fs/;
 const runnerFrame = /node_modules[\\/]@?(vitest|jest)/;
 /** No server waits for a logger, so its real work changes no run. */
 const loggerFrame = /node_modules[\\/](pino|sonic-boom|thread-stream|winston|log4js|streamroller)/;

@@ -8,6 +8,7 @@ import type { Address } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
+import { Http2Handles } from './http2-handles.ts';
 import { TcpEnd } from './tcp-end.ts';
 import type { TcpPath, TcpProcess } from './tcp-end.ts';
 import { relay } from './tcp-proxy.ts';
@@ -51,6 +52,7 @@ const keyOf = (host: string): string => unmapIp(parseIp(host) ?? host.toLowerCas
 export class TcpNetwork {
   /** The sockets that have not emitted `close`. Those of a crashed process never do. */
   readonly sockets = new Set<Socket>();
+  readonly http2Handles = new Http2Handles();
   readonly #cluster: Cluster;
   /** The machines by name and by IP address. */
   readonly #machines = new Map<string, TcpMachine>();

@@ -6,6 +6,7 @@
 import { realProcess } from '../../system/built-ins/modules.ts';
 import { isFatalEvent, noteListener, ownListeners, programListeners } from './error-listeners.ts';
 import type { ErrorListener, FatalEvent } from './error-listeners.ts';
+import { isMock } from './is-mock.ts';
 import type { ReplacedProperties } from './replaced-properties.ts';
 import { currentProcess } from './virtual-process.ts';
 import type { VirtualProcess } from './virtual-process.ts';
@@ -20,7 +21,9 @@ export function replaceUncaughtErrors(globals: ReplacedProperties): void {
   for (const key of ['on', 'addListener', 'prependListener']) {
     globals.replace(process, key, virtualAddListener(Reflect.get(process, key) as Method));
   }
-  globals.replace(process, 'exit', virtualExit(Reflect.get(process, 'exit') as Method));
+  const exit = Reflect.get(process, 'exit') as Method;
+  // A test of a crash handler wants its own mock to be called.
+  if (!isMock(exit)) globals.replace(process, 'exit', virtualExit(exit));
   // A further listener would not do, because the test runner's own one would end the test first.
   globals.replace(realProcess, 'emit', virtualEmit(Reflect.get(realProcess, 'emit') as Method));
 }

@@ -11,16 +11,31 @@ import { expect, it } from 'vitest';
 import { seedOr } from '../../support/seed.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
+/** This only ends a run that hangs. The log takes minutes, and syncs real files. */
+const timeoutMs = 1_200_000;
+
 it.each([
   ['the partitioned log', 'log.mjs'],
   ['a gRPC service', 'grpc.mjs'],
-])('%s passes 30 schedules, with the same history twice', async (_, program) => {
-  using folder = temporaryFolder();
-  const args = ['--expose-gc', join(import.meta.dirname, 'real-io', program), `${seedOr(1)}`, '30'];
-  const env = { DATA: folder.path, UV_THREADPOOL_SIZE: '1' };
-  const { stdout } = await promisify(execFile)(process.execPath, args, { env, timeout: 450_000 });
-  expect(stdout).toContain('30 schedules gave the same history twice');
-});
+])(
+  '%s passes 30 schedules, with the same history twice',
+  { timeout: timeoutMs },
+  async (_, program) => {
+    using folder = temporaryFolder();
+    const args = [
+      '--expose-gc',
+      join(import.meta.dirname, 'real-io', program),
+      `${seedOr(1)}`,
+      '30',
+    ];
+    const env = { DATA: folder.path, UV_THREADPOOL_SIZE: '1' };
+    const { stdout } = await promisify(execFile)(process.execPath, args, {
+      env,
+      timeout: timeoutMs,
+    });
+    expect(stdout).toContain('30 schedules gave the same history twice');
+  },
+);
 
 it('real work that never ends fails the run after 30 real seconds', async () => {
   using folder = temporaryFolder();

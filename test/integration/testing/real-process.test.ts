@@ -35,7 +35,15 @@ beforeAll(() => {
     ...folderWith('esm', 'module', '@jest/globals'),
   };
   project = new HostProject(files, []);
-  project.install(['vitest@4', 'jest@30', '@swc/core@1', '@swc/jest@0.2', 'pino@10', 'winston@3']);
+  project.install([
+    'vitest@4',
+    'jest@30',
+    '@swc/core@1',
+    '@swc/jest@0.2',
+    'pino@10',
+    'winston@3',
+    'log4js@6',
+  ]);
 }, 600_000);
 afterAll(() => project[Symbol.dispose](), 600_000);
 
@@ -72,6 +80,7 @@ function warningsOf(code: string, options = ''): readonly string[] {
     import fs from 'node:fs';
     import http2 from 'node:http2';
     import zlib from 'node:zlib';
+    import log4js from 'log4js';
     import winston from 'winston';
     import { startCluster } from 'folkmoot/testing';
     const cluster = await startCluster({ nodes: 1, ${options} }, () => undefined);
@@ -103,6 +112,13 @@ it.each([
 it.each([
   ['import()', "await import('pino'); await import('folkmoot/registry')"],
   ['synchronous work', "zlib.gzipSync(fs.readFileSync('package.json'))"],
+  [
+    'log4js',
+    `const categories = { default: { appenders: ['file'], level: 'info' } };
+    log4js.configure({ appenders: { file: { type: 'file', filename: 'b.log' } }, categories });
+    log4js.getLogger().info('a');
+    await new Promise((done) => log4js.shutdown(done));`,
+  ],
   [
     'winston',
     `const log = winston.createLogger({ transports: [new winston.transports.File({ filename: 'a.log' })] });

@@ -3,6 +3,7 @@
 import { Buffer } from 'node:buffer';
 import { formatWithOptions } from 'node:util';
 
+import { isMock } from '../../servers/is-mock.ts';
 import { ReplacedProperties } from '../../servers/replaced-properties.ts';
 import { currentProcess } from '../../servers/virtual-process.ts';
 import type { ServerRecorder } from './server-recorder.ts';
@@ -43,9 +44,14 @@ function currentRecorder(): ServerRecorder | undefined {
   return isInWarning ? undefined : currentProcess()?.world.recorder;
 }
 
+/** A test may assert what its spy has got. So the spy stays, and the timeline gets what the spy passes on. */
+function replaceMethod(target: object, key: string, method: unknown): void {
+  if (!isMock(Reflect.get(target, key) as object)) replaced.replace(target, key, method);
+}
+
 function replaceConsoleMethod(key: (typeof consoleMethods)[number]): void {
   const before = console[key].bind(console);
-  replaced.replace(console, key, (...args: unknown[]): void => {
+  replaceMethod(console, key, (...args: unknown[]): void => {
     const recorder = currentRecorder();
     if (recorder === undefined) return before(...args);
     const text = formatWithOptions({ breakLength: Infinity }, ...args);
@@ -56,7 +62,7 @@ function replaceConsoleMethod(key: (typeof consoleMethods)[number]): void {
 
 function replaceWrite(stream: NodeJS.WriteStream): void {
   const before = stream.write.bind(stream);
-  replaced.replace(stream, 'write', (chunk: string | Uint8Array, ...rest: unknown[]): unknown => {
+  replaceMethod(stream, 'write', (chunk: string | Uint8Array, ...rest: unknown[]): unknown => {
     const write = (): unknown => Reflect.apply(before, stream, [chunk, ...rest]);
     const recorder = currentRecorder();
     if (recorder === undefined) return write();

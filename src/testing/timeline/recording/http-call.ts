@@ -15,6 +15,8 @@ export class HttpCall {
   readonly request: Delivery;
   /** Whether the response has no body, whatever its headers say. */
   readonly isHead: boolean;
+  /** Whether the other side has not written the end of the response so far. */
+  isBodyIncomplete = false;
   readonly #run: Run;
   readonly #acceptor: string;
   /** What the other side has written, even if that never arrives. */
@@ -71,11 +73,14 @@ export class HttpCall {
     if (this.#answeredAt - response.time >= lateMs) {
       times.push(`answered at ${seconds(response.time)}`);
     }
+    const isCutOff = this.isBodyIncomplete && this.#run.now - response.time >= lateMs;
+    const cutOff = isCutOff ? 'the body never ended' : '';
+    if (isCutOff) times.push(cutOff);
     return {
       text: spaced(status, content, `(${times.join('; ')})`),
-      pattern: spaced(status, request.pattern, tookMs >= lateMs ? 'slow' : ''),
+      pattern: spaced(status, request.pattern, tookMs >= lateMs ? 'slow' : '', cutOff),
       answer: content,
-      isUnusual: Number(status) >= errorStatusMin || request.isUnusual === true,
+      isUnusual: isCutOff || Number(status) >= errorStatusMin || request.isUnusual === true,
     };
   }
 

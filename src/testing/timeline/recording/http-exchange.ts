@@ -45,6 +45,8 @@ export class HttpExchange {
       }
       sent.push(...this.#wroteBody(side, body));
     }
+    const answering = side === 'acceptor' ? this.#writing.acceptor?.call : undefined;
+    if (answering !== undefined) answering.isBodyIncomplete = reader.isIncomplete;
     return sent;
   }
 

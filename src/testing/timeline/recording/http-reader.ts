@@ -44,6 +44,11 @@ export class HttpReader {
     return this.#state !== 'head';
   }
 
+  /** Whether the message still lacks a part that its head has promised. One without a length may end at any time. */
+  get isIncomplete(): boolean {
+    return this.isInMessage && this.#left !== Infinity;
+  }
+
   /** With `hasNoBody`, a message ends with its head, as the response to `HEAD` does. */
   read(data: Buffer, hasNoBody = false): readonly HttpPart[] {
     this.#unread = this.#unread.length === 0 ? data : Buffer.concat([this.#unread, data]);
