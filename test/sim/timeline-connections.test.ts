@@ -250,3 +250,14 @@ it.each([
   expect(printed).toContain('=> 200 part');
   expect(printed.includes('the body never ended')).toBe(isMarked);
 });
+
+it('a timeline takes a body without a length for whole, because it ends with its connection', async () => {
+  const printed = await timelineOf(async () => {
+    using cluster = await withTcp((socket) =>
+      socket.once('data', () => socket.end('HTTP/1.0 200 OK\r\n\r\nall')),
+    );
+    await cluster.call('n1', () => once(get('http://n2:7/'), 'response'));
+    await cluster.run(1_000);
+  });
+  expect(printed).toMatch(/=> 200 all \(\d+ ms\)/);
+});
