@@ -95,7 +95,9 @@ function waitOneTurn(work: RealWork): void {
  */
 function watchNativeRead(request: object, ended: () => void): void {
   const check = (): void => {
-    if (!('oncomplete' in request)) access('.', ended);
+    // Its name depends on the request and on the version of Node.js.
+    const hasCallback = Object.values(request).some((value) => typeof value === 'function');
+    if (!hasCallback) access('.', ended);
   };
   // Any other request gets its callback right after it is created.
   outsideProcesses(() => void Promise.resolve().then(check)); // Never rejects.
