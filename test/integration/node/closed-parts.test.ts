@@ -27,9 +27,10 @@ it(
 );
 
 it('reaped members do not make the heap grow', { timeout: 300_000 }, async () => {
-  // The cache of addresses is cleared every eight days. So compare the lowest heaps of two such periods.
-  const periodFrom = (first: number) => Array.from({ length: 9 }, (_, day) => first + day);
-  const days = [...periodFrom(4), ...periodFrom(20)];
+  // Compare the lowest heaps of two periods. The cache of addresses is cleared every eight days. The node also keeps
+  // reaped members for some real seconds, in which ten days can pass, so the second period is much longer.
+  const period = (first: number, length: number) => Array.from({ length }, (_, day) => first + day);
+  const days = [...period(4, 9), ...period(20, 80)];
   const fleet = JSON.stringify({ podsPerDay: 2_000, days, journalEntriesMax: 100 });
   const heapsMb = (await outputOf('../../../bench/swarm/churn-process.mjs', fleet)) as number[];
   expect(Math.min(...heapsMb.slice(9)) - Math.min(...heapsMb.slice(0, 9))).toBeLessThan(2);
