@@ -10,11 +10,11 @@ import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { percentile } from '../bench/harness/statistics.ts';
-import { Child } from '../test/support/child.ts';
+import { Child } from '../test/support/processes/child.ts';
 import { Cluster, manifests } from '../test/support/kubernetes/cluster.ts';
 import { missingForKubernetes, namespace } from '../test/support/kubernetes/control-plane.ts';
 import type { Pod } from '../test/support/kubernetes/pod.ts';
-import { waitFor } from '../test/support/wait-for.ts';
+import { waitFor } from '../test/support/results/wait-for.ts';
 import { runFirst } from './support/priority.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 

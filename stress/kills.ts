@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { launch, whenReady } from '../bench/agents/agent.ts';
 import type { Agent } from '../bench/agents/agent.ts';
 import { pause } from '../bench/harness/pause.ts';
-import { newestPeer } from '../test/support/peer-records.ts';
+import { newestPeer } from '../test/support/machine/peer-records.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import { rpcView, untilAllSee } from './support/views.ts';

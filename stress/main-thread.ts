@@ -5,12 +5,12 @@
  */
 
 import { pause } from '../bench/harness/pause.ts';
-import { Crew } from '../test/support/crew.ts';
-import { startGoAgent } from '../test/support/go-agent.ts';
-import type { GoAgent } from '../test/support/go-agent.ts';
-import { startHostedNode } from '../test/support/folkmoot-host.ts';
-import type { BusyWork, HostedNode } from '../test/support/folkmoot-host.ts';
-import { newestPeer } from '../test/support/peer-records.ts';
+import { Crew } from '../test/support/processes/crew.ts';
+import { startGoAgent } from '../test/support/agents/go-agent.ts';
+import type { GoAgent } from '../test/support/agents/go-agent.ts';
+import { startHostedNode } from '../test/support/nodes/folkmoot-host.ts';
+import type { BusyWork, HostedNode } from '../test/support/nodes/folkmoot-host.ts';
+import { newestPeer } from '../test/support/machine/peer-records.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Report } from './support/scenario.ts';
 

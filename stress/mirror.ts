@@ -8,12 +8,16 @@ import { fileURLToPath } from 'node:url';
 import { pause } from '../bench/harness/pause.ts';
 import { connectConsul } from '../src/backends/consul/connect-consul.ts';
 import type { Registry } from '../src/registry/api.ts';
-import { Child } from '../test/support/child.ts';
-import { consulPeer, ConsulServer, consulToken as token } from '../test/support/consul-server.ts';
-import { Crew } from '../test/support/crew.ts';
-import { startFolkmootAgent } from '../test/support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../test/support/folkmoot-agent.ts';
-import { TcpGate } from '../test/support/tcp-gate.ts';
+import { Child } from '../test/support/processes/child.ts';
+import {
+  consulPeer,
+  ConsulServer,
+  consulToken as token,
+} from '../test/support/servers/consul-server.ts';
+import { Crew } from '../test/support/processes/crew.ts';
+import { startFolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
+import { TcpGate } from '../test/support/network/tcp-gate.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Result } from './support/scenario.ts';

@@ -8,7 +8,7 @@ import { pause } from '../bench/harness/pause.ts';
 import { QueryAnswers } from '../bench/agents/query-answers.ts';
 import type { Kind } from '../bench/harness/scenario.ts';
 import { percentile } from '../bench/harness/statistics.ts';
-import { newestPeer } from '../test/support/peer-records.ts';
+import { newestPeer } from '../test/support/machine/peer-records.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
 /** What is not everywhere after this does not come; queries last as long. */

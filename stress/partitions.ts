@@ -5,13 +5,13 @@
  */
 
 import { pause } from '../bench/harness/pause.ts';
-import { Crew } from '../test/support/crew.ts';
-import { startGoAgent } from '../test/support/go-agent.ts';
-import { createNetwork } from '../test/support/namespaces.ts';
-import type { Network } from '../test/support/namespaces.ts';
-import { startHostedNode } from '../test/support/folkmoot-host.ts';
-import { newestPeer } from '../test/support/peer-records.ts';
-import type { Observer } from '../test/support/view.ts';
+import { Crew } from '../test/support/processes/crew.ts';
+import { startGoAgent } from '../test/support/agents/go-agent.ts';
+import { createNetwork } from '../test/support/machine/namespaces.ts';
+import type { Network } from '../test/support/machine/namespaces.ts';
+import { startHostedNode } from '../test/support/nodes/folkmoot-host.ts';
+import { newestPeer } from '../test/support/machine/peer-records.ts';
+import type { Observer } from '../test/support/agents/view.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Result } from './support/scenario.ts';

@@ -13,7 +13,7 @@ import { parseChoice } from '../src/node/options/option-values.ts';
 import { profiles } from '../src/node/options/profiles.ts';
 import { idleCost } from '../src/node/observing/sizing.ts';
 import type { ClusterSize, IdleCost } from '../src/node/observing/sizing.ts';
-import { OrderedChild } from '../test/support/ordered-child.ts';
+import { OrderedChild } from '../test/support/processes/ordered-child.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
 const program = fileURLToPath(new URL('support/resting-member.mjs', import.meta.url));

@@ -9,7 +9,7 @@ import { withCluster } from '../bench/agents/cluster.ts';
 import type { Cluster } from '../bench/agents/cluster.ts';
 import type { AgentKind, Agent } from '../bench/agents/agent.ts';
 import { pause, until } from '../bench/harness/pause.ts';
-import { newestPeer } from '../test/support/peer-records.ts';
+import { newestPeer } from '../test/support/machine/peer-records.ts';
 import { watchFailures } from './support/false-failures.ts';
 import { runFirst } from './support/priority.ts';
 import { Dice } from './support/random.ts';

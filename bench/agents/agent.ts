@@ -1,9 +1,9 @@
 /** Runs an agent of Serf or of Folkmoot as a process. Both take the same flags and answer the same RPC client. */
 
-import { launchGoAgent } from '../../test/support/go-agent.ts';
-import { launchFolkmootAgent } from '../../test/support/folkmoot-agent.ts';
-import type { Child } from '../../test/support/child.ts';
-import type { Peer } from '../../test/support/peer-records.ts';
+import { launchGoAgent } from '../../test/support/agents/go-agent.ts';
+import { launchFolkmootAgent } from '../../test/support/agents/folkmoot-agent.ts';
+import type { Child } from '../../test/support/processes/child.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 import { pause } from '../harness/pause.ts';

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { workerYoungMbMax } from '../../src/workers/thread-pool.ts';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import { until } from '../harness/pause.ts';
 import { headerOf, success } from '../rpc/rpc-load.ts';
 

@@ -4,7 +4,7 @@ import type { AgentKind, Agent, AgentOptions, Profile } from './agent.ts';
 import { launch } from './agent.ts';
 import { errorMessage } from '../../src/model/error-message.ts';
 import { pause, until } from '../harness/pause.ts';
-import type { Peer } from '../../test/support/peer-records.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 import { observe } from './watcher.ts';
 import type { Watcher } from './watcher.ts';
 import type { Kind } from '../harness/scenario.ts';

@@ -6,7 +6,7 @@ import { embeddedRuns, launchEmbedded } from './embedded.ts';
 import { pause, until } from '../harness/pause.ts';
 import { startCrowd } from '../rpc/crowd.ts';
 import type { Crowd } from '../rpc/crowd.ts';
-import type { Peer } from '../../test/support/peer-records.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 
 export interface CrowdedOptions {

@@ -1,7 +1,7 @@
 /** Starts a process that embeds a node, as a user's program does, or an idle process as a baseline. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import type { Profile } from './agent.ts';
 import { until } from '../harness/pause.ts';
 

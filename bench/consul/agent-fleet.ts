@@ -1,11 +1,11 @@
 /** A cluster of agents that serve Consul's HTTP API: Folkmoot's, or one Consul server in memory and its clients. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
-import type { Crew } from '../../test/support/crew.ts';
-import { serverProgram } from '../../test/support/peer-records.ts';
-import { freePort } from '../../test/support/ports.ts';
-import { temporaryFolder } from '../../test/support/temporary-folder.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import type { Crew } from '../../test/support/processes/crew.ts';
+import { serverProgram } from '../../test/support/machine/peer-records.ts';
+import { freePort } from '../../test/support/machine/ports.ts';
+import { temporaryFolder } from '../../test/support/machine/temporary-folder.ts';
 import { until } from '../harness/pause.ts';
 
 export interface FleetAgent {

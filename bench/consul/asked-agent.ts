@@ -4,9 +4,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
-import { serverProgram } from '../../test/support/peer-records.ts';
-import { freePort } from '../../test/support/ports.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import { serverProgram } from '../../test/support/machine/peer-records.ts';
+import { freePort } from '../../test/support/machine/ports.ts';
 import { until } from '../harness/pause.ts';
 
 export interface AskedAgent extends AsyncDisposable {

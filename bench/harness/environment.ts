@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
-import type { Peer } from '../../test/support/peer-records.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 
 export function environmentOf(peer: Peer): string {
   const manifest = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newestPeer } from '../../test/support/peer-records.ts';
+import { newestPeer } from '../../test/support/machine/peer-records.ts';
 import { parseBenchArguments, usage } from './arguments.ts';
 import type { BenchArguments } from './arguments.ts';
 import { writeDocument } from './document.ts';

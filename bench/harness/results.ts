@@ -2,7 +2,7 @@
 
 import type { Case, Kind, RunContext, Samples, Scenario } from './scenario.ts';
 import { spreadOf } from './statistics.ts';
-import type { Peer } from '../../test/support/peer-records.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 
 export interface Row {
   readonly caseLabel: string;

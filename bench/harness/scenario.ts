@@ -1,6 +1,6 @@
 /** What a benchmark is: something that is done to one kind of cluster, and the figures that come of it. */
 
-import type { Peer } from '../../test/support/peer-records.ts';
+import type { Peer } from '../../test/support/machine/peer-records.ts';
 import type { Profile } from '../agents/agent.ts';
 import type { Result } from './results.ts';
 

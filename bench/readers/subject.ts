@@ -12,7 +12,7 @@ import { watchStalls } from '../harness/usage.ts';
 import { followers } from './followers.ts';
 import { readers } from './readers.ts';
 import type { Reader } from './readers.ts';
-import { takeOrders } from '../../test/support/take-orders.mjs';
+import { takeOrders } from '../../test/support/processes/take-orders.mjs';
 
 /** The other members' instances, and the members that have left or failed. */
 export interface Census {

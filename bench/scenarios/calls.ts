@@ -1,9 +1,9 @@
 /** What a call by name costs its caller, compared with a call by address. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
-import { Crew } from '../../test/support/crew.ts';
-import { waitFor } from '../../test/support/wait-for.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
+import { waitFor } from '../../test/support/results/wait-for.ts';
 import type { Plan } from '../clients/call-cost/cpu-times.ts';
 import type { Case, Figure, Samples, Scenario } from '../harness/scenario.ts';
 

@@ -1,7 +1,7 @@
 /** How soon a change reaches a waiting client at every agent while other services keep changing, beside Consul. */
 
 import { readFileSync } from 'node:fs';
-import { Crew } from '../../test/support/crew.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
 import { startAgentFleet } from '../consul/agent-fleet.ts';
 import type { FleetAgent } from '../consul/agent-fleet.ts';
 import { pause } from '../harness/pause.ts';

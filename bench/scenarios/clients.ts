@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
-import { Crew } from '../../test/support/crew.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
 import { grpcCaller, hedgingDelayMs, httpCaller, timeoutMs } from '../clients/callers.ts';
 import type { Caller } from '../clients/callers.ts';
 import { behaviours, startInstance } from '../clients/instances.ts';

@@ -1,10 +1,10 @@
 /** How fast an agent answers HTTP and DNS, beside Consul's own. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
-import { Crew } from '../../test/support/crew.ts';
-import { serverProgram } from '../../test/support/peer-records.ts';
-import { UdpPinger } from '../../test/support/udp-pinger.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
+import { serverProgram } from '../../test/support/machine/peer-records.ts';
+import { UdpPinger } from '../../test/support/network/udp-pinger.ts';
 import { nodeName, service, startAskedAgent } from '../consul/asked-agent.ts';
 import type { AskedAgent } from '../consul/asked-agent.ts';
 import { changeDelays } from '../consul/change-delays.ts';

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { seededRandom } from '../../src/model/random.ts';
-import { Crew } from '../../test/support/crew.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
 import { contenders } from '../clients/uneven-fleet/contenders.ts';
 import type { Answer, Contender } from '../clients/uneven-fleet/contenders.ts';
 import { startInstance, workers } from '../clients/uneven-fleet/instance.ts';

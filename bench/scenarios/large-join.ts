@@ -1,7 +1,7 @@
 /** What it costs one process to join a large cluster. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import { launch, whenReady } from '../agents/agent.ts';
 import { pause, until } from '../harness/pause.ts';
 import type { Case, RunContext, Samples, Scenario } from '../harness/scenario.ts';

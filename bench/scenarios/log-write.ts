@@ -5,9 +5,9 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { Child } from '../../test/support/child.ts';
-import { Crew } from '../../test/support/crew.ts';
-import { waitFor } from '../../test/support/wait-for.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
+import { waitFor } from '../../test/support/results/wait-for.ts';
 import type { Samples, Scenario } from '../harness/scenario.ts';
 import { cpuMs } from '../harness/usage.ts';
 
@@ -43,7 +43,7 @@ async function measure(crew: Crew, writes: number): Promise<Samples> {
   // Loaded here, so that the other benchmarks do not carry them.
   const { createNode, formatAddress } = await import('folkmoot');
   const { createRegistry } = await import('folkmoot/registry');
-  const { LogServers } = await import('../../test/support/partitioned-log.ts');
+  const { LogServers } = await import('../../test/support/example-logs/partitioned-log.ts');
   const node = crew.add(await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' }));
   const registry = await createRegistry(node);
   const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };

@@ -1,7 +1,7 @@
 /** What partitions cost: looking up the holders of a key, and placing all partitions anew. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 
 const program = fileURLToPath(new URL('../partitions/partitions-process.mjs', import.meta.url));

@@ -1,7 +1,7 @@
 /** How many requests an agent answers on its RPC port. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import { withBare } from '../agents/bare.ts';
 import { withCrowdedAgent } from '../agents/crowded.ts';
 import type { RpcLoad, RpcLoadReport } from '../rpc/rpc-load.ts';

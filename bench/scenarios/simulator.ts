@@ -1,7 +1,7 @@
 /** The simulator: how much faster than time it is. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import type { Case, Scenario } from '../harness/scenario.ts';
 
 const program = fileURLToPath(new URL('../simulator/simulator-process.mjs', import.meta.url));

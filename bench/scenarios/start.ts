@@ -1,7 +1,7 @@
 /** Measures the time from the start of a process until its RPC port answers, and until the cluster lists it. */
 
 import { fileURLToPath } from 'node:url';
-import { Child } from '../../test/support/child.ts';
+import { Child } from '../../test/support/processes/child.ts';
 import { launch, whenReady } from '../agents/agent.ts';
 import { withCluster } from '../agents/cluster.ts';
 import { embeddedRuns, launchEmbedded } from '../agents/embedded.ts';

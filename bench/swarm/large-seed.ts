@@ -8,7 +8,7 @@ import type { OwnerDelta } from '../../src/model/catalogue-message.ts';
 import type { PushPull, StreamMessage } from '../../src/model/message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { sealStream, StreamReader } from '../../src/wire/stream.ts';
-import { freePort } from '../../test/support/ports.ts';
+import { freePort } from '../../test/support/machine/ports.ts';
 import { entryOf, startCrowd } from '../rpc/crowd.ts';
 import { deltaOf } from './swarm.ts';
 

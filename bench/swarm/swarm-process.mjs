@@ -4,7 +4,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
-import { takeOrders } from '../../test/support/take-orders.mjs';
+import { takeOrders } from '../../test/support/processes/take-orders.mjs';
 
 const node = await createNode({ name: 'real', bind: '127.0.0.1:0', logger: false });
 const registry = await createRegistry(node, { limits: { catalogueBytesMax: 2 ** 28 } });

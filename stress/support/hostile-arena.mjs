@@ -18,7 +18,7 @@ import {
 } from './hostile-bytes.mjs';
 
 await import('../../bench/load-typescript.mjs');
-const { OrderedChild } = await import('../../test/support/ordered-child.ts');
+const { OrderedChild } = await import('../../test/support/processes/ordered-child.ts');
 
 const size = JSON.parse(process.argv[2]);
 const key = Buffer.alloc(32, 1).toString('base64');

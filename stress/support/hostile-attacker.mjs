@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { endless, ping } from './hostile-bytes.mjs';
-import { mutant, randomOf, recordedPackets } from '../../test/support/junk.mjs';
-import { takeOrders } from '../../test/support/take-orders.mjs';
+import { mutant, randomOf, recordedPackets } from '../../test/support/faults/junk.mjs';
+import { takeOrders } from '../../test/support/processes/take-orders.mjs';
 
 const [portText] = process.argv.slice(2);
 const at = { host: '127.0.0.1', port: Number(portText) };

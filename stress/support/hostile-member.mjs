@@ -1,7 +1,7 @@
 /** A member in the arena of `stress/hostile.mjs`. It reports its view and its counters over IPC. */
 
 import { createNode } from '../../dist/index.js';
-import { takeOrders } from '../../test/support/take-orders.mjs';
+import { takeOrders } from '../../test/support/processes/take-orders.mjs';
 
 const [options, join] = process.argv.slice(2);
 const node = await createNode({ ...JSON.parse(options), logger: false });

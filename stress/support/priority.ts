@@ -2,7 +2,7 @@
 
 import { readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import type { Child } from '../../test/support/child.ts';
+import type { Child } from '../../test/support/processes/child.ts';
 
 /** The highest that there is. */
 const firstOfAll = -20;

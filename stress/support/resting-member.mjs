@@ -2,7 +2,7 @@
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
-import { takeOrders } from '../../test/support/take-orders.mjs';
+import { takeOrders } from '../../test/support/processes/take-orders.mjs';
 
 const [name, profile, ...seeds] = process.argv.slice(2);
 const tags = { role: 'web', dc: 'east' };

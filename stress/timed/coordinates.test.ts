@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { learnDistances } from '../../test/interop/distances.ts';
-import { describeWithPeers } from '../../test/support/peers.ts';
+import { describeWithPeers } from '../../test/support/machine/peers.ts';
 
 describeWithPeers('a Serf agent and two Folkmoot nodes', (peer) => {
   it('each estimate every round trip within 20 %', async () => {

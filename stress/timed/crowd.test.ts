@@ -2,10 +2,10 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Child } from '../../test/support/child.ts';
-import { Crew } from '../../test/support/crew.ts';
-import { UdpPinger } from '../../test/support/udp-pinger.ts';
-import { waitFor } from '../../test/support/wait-for.ts';
+import { Child } from '../../test/support/processes/child.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
+import { UdpPinger } from '../../test/support/network/udp-pinger.ts';
+import { waitFor } from '../../test/support/results/wait-for.ts';
 import { crowdedAgent } from '../../test/integration/rpc/crowd.ts';
 
 it('an agent answers probes within 50 ms, despite a crowd at its RPC port', async () => {
@@ -26,7 +26,9 @@ it('an agent answers probes within 50 ms, despite a crowd at its RPC port', asyn
 
 /** Where a process answers that has nothing else to do. */
 async function startBareResponder(crew: Crew): Promise<number> {
-  const args = [fileURLToPath(new URL('../../test/support/bare-responder.mjs', import.meta.url))];
+  const args = [
+    fileURLToPath(new URL('../../test/support/network/bare-responder.mjs', import.meta.url)),
+  ];
   const child = crew.add(new Child({ command: process.execPath, args }));
   const port = await waitFor(() => /^port (?<port>\d+)/.exec(child.text())?.groups?.['port'], {
     describe: 'the responder says where it is',

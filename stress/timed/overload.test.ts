@@ -6,7 +6,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { Agent, request } from 'undici';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../test/support/crew.ts';
+import { Crew } from '../../test/support/processes/crew.ts';
 import { cluster } from '../../test/integration/serving/busy-cluster.ts';
 
 /** Starts three servers and a client for them. Each server has answered once, so none is still starting. */

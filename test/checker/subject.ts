@@ -2,7 +2,7 @@
 
 import type { ObservedRegistry } from 'folkmoot/observer';
 
-import type { Child } from '../support/child.ts';
+import type { Child } from '../support/processes/child.ts';
 import type { View } from './history.ts';
 import type { Owner } from './program.mjs';
 import type { FaultShape } from './script.ts';

@@ -5,7 +5,7 @@ import type { Subscription } from 'rxjs';
 
 import { pause } from '../../bench/harness/pause.ts';
 import { errorMessage } from '../../src/model/error-message.ts';
-import type { Child } from '../support/child.ts';
+import type { Child } from '../support/processes/child.ts';
 import { History } from './history.ts';
 import type { Call, View } from './history.ts';
 import { followView } from './program.mjs';

@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 import { connectRpc } from '../../src/ports/rpc/index.ts';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { freePort } from '../support/ports.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const [first = '', second = ''] = [1, 2].map((byte) => Buffer.alloc(32, byte).toString('base64'));
 

@@ -12,9 +12,9 @@ import { agentFlagsHelp, parseAgentFlags } from '../../src/agent/config/agent-fl
 import { configKeys } from '../../src/agent/config/config-keys.ts';
 import type { ConfigKey } from '../../src/agent/config/config-key.ts';
 import { decodeConfig } from '../../src/agent/config/decode-config.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
 
 const run = promisify(execFile);
 

@@ -5,14 +5,14 @@ import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { makeFolder, removeFolder } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { makeFolder, removeFolder } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 /** Writes down everything that it is told, and answers queries by their names. */
 const script = `#!/bin/sh

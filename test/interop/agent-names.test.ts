@@ -3,14 +3,14 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 type Kind = 'go' | 'folkmoot';
 type Agent = GoAgent | FolkmootAgent;

@@ -7,18 +7,18 @@ import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { hasLoopbackRange } from '../support/host.ts';
-import { startMuteServer } from '../support/mute-server.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { freePort } from '../support/ports.ts';
-import { openRelay } from '../support/relay.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { hasLoopbackRange } from '../support/machine/host.ts';
+import { startMuteServer } from '../support/network/mute-server.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { openRelay } from '../support/network/relay.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 /** Keeps a file with the address and the role of each present member. */
 const handler = `*=cd "$LISTS/$SERF_SELF_NAME" && while read -r name ip role tags; do

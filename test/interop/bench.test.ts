@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { describeWithPeers } from '../support/peers.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
 
 const program = fileURLToPath(new URL('../../bench/run.mjs', import.meta.url));
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 import { check } from '../checker/check.ts';
 import { subjects } from '../checker/subjects/index.ts';
-import { seedOr } from '../support/seed.ts';
+import { seedOr } from '../support/runner/seed.ts';
 
 const seed = seedOr(1);
 

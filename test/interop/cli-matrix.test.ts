@@ -5,12 +5,12 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Child } from '../support/child.ts';
-import { Crew } from '../support/crew.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { runGoSubcommand, runFolkmootSubcommand } from '../support/run-subcommand.ts';
-import type { SubcommandOutcome } from '../support/run-subcommand.ts';
+import { Child } from '../support/processes/child.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { runGoSubcommand, runFolkmootSubcommand } from '../support/commands/run-subcommand.ts';
+import type { SubcommandOutcome } from '../support/commands/run-subcommand.ts';
 import {
   authKey,
   firstKey,
@@ -18,9 +18,9 @@ import {
   secondAddress,
   secondKey,
   SubcommandMatrix,
-} from '../support/subcommand-matrix.ts';
-import type { Said, Side } from '../support/subcommand-matrix.ts';
-import { waitFor } from '../support/wait-for.ts';
+} from '../support/commands/subcommand-matrix.ts';
+import type { Said, Side } from '../support/commands/subcommand-matrix.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 

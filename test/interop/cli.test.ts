@@ -5,12 +5,12 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Child } from '../support/child.ts';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Child } from '../support/processes/child.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 

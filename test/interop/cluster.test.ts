@@ -3,14 +3,14 @@
 
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { startHost } from '../support/folkmoot-host.ts';
-import type { HostedNode } from '../support/folkmoot-host.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { aliveView, allSee } from '../support/view.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { startHost } from '../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../support/nodes/folkmoot-host.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { aliveView, allSee } from '../support/agents/view.ts';
 
 interface Setting {
   readonly profile: 'lan' | 'local';

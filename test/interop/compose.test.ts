@@ -10,11 +10,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { Container, entryPointOf } from '../support/kubernetes/container.ts';
-import { createNetwork } from '../support/namespaces.ts';
-import { serverProgram } from '../support/peer-records.ts';
-import { hasNamespaces } from '../support/peers.ts';
-import { folderUntil } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { createNetwork } from '../support/machine/namespaces.ts';
+import { serverProgram } from '../support/machine/peer-records.ts';
+import { hasNamespaces } from '../support/machine/peers.ts';
+import { folderUntil } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 interface Service {
   readonly build: { readonly context: string; readonly dockerfile: string };

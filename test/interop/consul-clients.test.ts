@@ -9,15 +9,15 @@ import { join } from 'node:path';
 
 import Consul from 'consul';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { chromium, expectSeen, openBrowser } from '../support/browser.ts';
-import { Child } from '../support/child.ts';
-import { ConsulServer } from '../support/consul-server.ts';
-import { Crew } from '../support/crew.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { serverProgram } from '../support/peer-records.ts';
-import { freePort } from '../support/ports.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { chromium, expectSeen, openBrowser } from '../support/browser/browser.ts';
+import { Child } from '../support/processes/child.ts';
+import { ConsulServer } from '../support/servers/consul-server.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { serverProgram } from '../support/machine/peer-records.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const binaryOf = (id: 'consul' | 'prometheus-with-consul'): string => {
   const program = serverProgram(id);

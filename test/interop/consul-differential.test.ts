@@ -4,8 +4,8 @@
 import { expect, it, vi } from 'vitest';
 
 import consul from '../../stress/consul.ts';
-import { consulPeer } from '../support/consul-server.ts';
-import { seedOr } from '../support/seed.ts';
+import { consulPeer } from '../support/servers/consul-server.ts';
+import { seedOr } from '../support/runner/seed.ts';
 
 it.skipIf(consulPeer?.status !== 'ready')(
   'two agents answer drawn registrations, reports, maintenance, restarts and reads as Consul does',

@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { connectConsul } from 'folkmoot/consul';
 import { expect, it } from 'vitest';
 
-import { consulPeer, ConsulServer, consulToken } from '../support/consul-server.ts';
-import { keptWarnings } from '../support/kept-log.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { consulPeer, ConsulServer, consulToken } from '../support/servers/consul-server.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 interface Listed {
   readonly Node: { readonly Node: string; readonly Address: string };

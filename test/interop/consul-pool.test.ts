@@ -8,13 +8,13 @@ import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { connectConsul } from 'folkmoot/consul';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { Child } from '../support/child.ts';
-import { consulPeer, ConsulServer } from '../support/consul-server.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { freePort } from '../support/ports.ts';
-import { offeringProcess, resolved } from '../support/registry-contract.ts';
-import { folderUntil } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Child } from '../support/processes/child.ts';
+import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { offeringProcess, resolved } from '../support/contracts/registry-contract.ts';
+import { folderUntil } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const { status, version, reason } = consulPeer ?? {};
 const encryptKey = Buffer.alloc(32, 7).toString('base64');

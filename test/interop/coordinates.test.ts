@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { profiles } from '../../src/node/options/profiles.ts';
-import { describeWithPeers } from '../support/peers.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
 import { learnDistances } from './distances.ts';
 
 describeWithPeers('a Serf agent and two Folkmoot nodes', (peer) => {

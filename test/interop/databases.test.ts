@@ -12,9 +12,14 @@ import pg from 'pg';
 import { describe, expect, it } from 'vitest';
 
 import { embed } from '../integration/node/embedded.ts';
-import { certificates } from '../support/certificates.ts';
-import { postgresFolder, redisProgram, startPostgres, startRedis } from '../support/databases.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { certificates } from '../support/tls/certificates.ts';
+import {
+  postgresFolder,
+  redisProgram,
+  startPostgres,
+  startRedis,
+} from '../support/servers/databases.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const address = '127.0.0.1';
 

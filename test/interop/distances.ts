@@ -10,12 +10,12 @@ import { startInline } from '../../src/workers/inline-host.ts';
 import type { Runtime } from '../../src/workers/runtime.ts';
 import { runtimeOptions } from '../integration/support/runtime-options.ts';
 import { RuntimeRecorder } from '../integration/support/runtime-recorder.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { freePort } from '../support/ports.ts';
-import { openRelay } from '../support/relay.ts';
-import { waitFor } from '../support/wait-for.ts';
-import type { Peer } from '../support/peers.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { openRelay } from '../support/network/relay.ts';
+import { waitFor } from '../support/results/wait-for.ts';
+import type { Peer } from '../support/machine/peers.ts';
 
 /** Both Folkmoot nodes stand behind a relay, so the way between them leads through both. */
 const ways = [

@@ -2,16 +2,16 @@
 
 import { expect, it } from 'vitest';
 import { at } from '../integration/node/embedded.ts';
-import { Crew } from '../support/crew.ts';
+import { Crew } from '../support/processes/crew.ts';
 import {
   expectAllHear,
   startGoHearer,
   startMixedCluster,
   startFolkmootHearer,
-} from '../support/mixed-cluster.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { sendAtPace } from '../support/traffic.ts';
-import { waitFor } from '../support/wait-for.ts';
+} from '../support/agents/mixed-cluster.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { sendAtPace } from '../support/load/traffic.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const eventsEach = 200;
 

@@ -2,15 +2,15 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { startHostedNode } from '../support/folkmoot-host.ts';
-import type { HostedNode, HostedNodeOptions } from '../support/folkmoot-host.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
+import type { HostedNode, HostedNodeOptions } from '../support/nodes/folkmoot-host.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('a Go agent that is killed has failed for all, and is alive again for all once restarted', async () => {

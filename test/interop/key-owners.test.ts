@@ -9,11 +9,11 @@ import type { Registry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
 import { embed } from '../integration/node/embedded.ts';
-import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { etcdAccess } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
+import { etcdAccess } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const keys = Array.from({ length: 200 }, (_, index) => `key-${index}`);
 

@@ -3,11 +3,11 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadKeyringFile, saveKeyringFile } from '../../src/workers/storage/keyring-file.ts';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
-import { aliveView, allSee } from '../support/view.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
+import { aliveView, allSee } from '../support/agents/view.ts';
 
 const first = new Uint8Array(32).fill(1);
 const second = new Uint8Array(24).fill(2);

@@ -5,13 +5,13 @@ import { randomBytes } from 'node:crypto';
 import { FolkmootError } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { expectAllHear, startMixedCluster } from '../support/mixed-cluster.ts';
-import type { MixedCluster } from '../support/mixed-cluster.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { startTraffic } from '../support/traffic.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { expectAllHear, startMixedCluster } from '../support/agents/mixed-cluster.ts';
+import type { MixedCluster } from '../support/agents/mixed-cluster.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { startTraffic } from '../support/load/traffic.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 /** Ten events a second from Folkmoot and five from a Go agent, as long as a rotation takes. */
 const everyMs = { folkmoot: 100, go: 200 };

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { Child } from '../support/child.ts';
+import { Child } from '../support/processes/child.ts';
 import { Cluster, manifests, nodeNames } from '../support/kubernetes/cluster.ts';
 import { apiPort, missingForKubernetes, namespace } from '../support/kubernetes/control-plane.ts';
 import { inNamespace } from '../support/kubernetes/pod.ts';
 import type { Pod } from '../support/kubernetes/pod.ts';
-import { folderUntil } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { folderUntil } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const lacking = missingForKubernetes.length > 0 ? ` (no ${missingForKubernetes.join(', ')})` : '';
 

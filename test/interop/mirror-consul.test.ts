@@ -11,15 +11,19 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import type { Terminal } from '../../src/agent/commands/command-context.ts';
 import { enterScreen, leaveScreen } from '../../src/agent/commands/screen.ts';
-import { Child } from '../support/child.ts';
-import { consulPeer, ConsulServer, consulToken as token } from '../support/consul-server.ts';
-import { Crew } from '../support/crew.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../support/folkmoot-agent.ts';
-import { resolved } from '../support/registry-contract.ts';
-import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { Customer, startShop } from '../support/shop.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Child } from '../support/processes/child.ts';
+import {
+  consulPeer,
+  ConsulServer,
+  consulToken as token,
+} from '../support/servers/consul-server.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { resolved } from '../support/contracts/registry-contract.ts';
+import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
+import { Customer, startShop } from '../support/load/shop.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 import { embed } from '../integration/node/embedded.ts';
 
 const script = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));

@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 import manifest from '../../package.json' with { type: 'json' };
-import { Child } from '../support/child.ts';
-import { Crew } from '../support/crew.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { freePort } from '../support/ports.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
+import { Child } from '../support/processes/child.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { temporaryFolder } from '../support/machine/temporary-folder.ts';
 
 const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 

@@ -2,14 +2,14 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import { createNetwork } from '../support/namespaces.ts';
-import { startHostedNode } from '../support/folkmoot-host.ts';
-import type { HostedNode } from '../support/folkmoot-host.ts';
-import { describeWithPeers, hasNamespaces } from '../support/peers.ts';
-import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import { createNetwork } from '../support/machine/namespaces.ts';
+import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../support/nodes/folkmoot-host.ts';
+import { describeWithPeers, hasNamespaces } from '../support/machine/peers.ts';
+import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const often = { go: { reconnect_interval: '1s' }, folkmoot: { reconnectIntervalMs: 1_000 } };
 const never = { go: { reconnect_interval: '10h' }, folkmoot: { reconnectIntervalMs: 36_000_000 } };

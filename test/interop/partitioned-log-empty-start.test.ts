@@ -6,7 +6,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { CheckedLoad, LogServers } from '../support/partitioned-log.ts';
+import { CheckedLoad, LogServers } from '../support/example-logs/partitioned-log.ts';
 
 it('new servers and one that has handed everything over start no partition empty', async () => {
   await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });

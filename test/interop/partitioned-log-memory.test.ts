@@ -9,7 +9,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { LogServers } from '../support/partitioned-log.ts';
+import { LogServers } from '../support/example-logs/partitioned-log.ts';
 
 const example = new URL('../../examples/partitioned-log/record.mjs', import.meta.url);
 const { encode } = (await import(example.href)) as { encode(this: void, record: object): Buffer };

@@ -2,12 +2,12 @@
 
 import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import { complaintsIn, startGoAgent } from '../support/go-agent.ts';
-import { startHostedNode } from '../support/folkmoot-host.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { aliveView, allSee } from '../support/view.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';
+import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { aliveView, allSee } from '../support/agents/view.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 /** With this profile, and with Serf's `wan`, a suspicion lasts longer than the test waits. */
 const profile = { ...profiles.lan, suspicionMult: 60 };

@@ -7,12 +7,12 @@ import { connectConsul } from 'folkmoot/consul';
 import type { ConsulOptions, Renewable } from 'folkmoot/consul';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { consulPeer, ConsulServer, consulToken } from '../support/consul-server.ts';
-import { everySecond, startHttpGate } from '../support/http-gate.ts';
-import { keptWarnings } from '../support/kept-log.ts';
-import { startMuteServer } from '../support/mute-server.ts';
-import { resolved } from '../support/registry-contract.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { consulPeer, ConsulServer, consulToken } from '../support/servers/consul-server.ts';
+import { everySecond, startHttpGate } from '../support/network/http-gate.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
+import { startMuteServer } from '../support/network/mute-server.ts';
+import { resolved } from '../support/contracts/registry-contract.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const dump = '/v1/internal/ui/nodes';
 const readNodes = 'node_prefix "" { policy = "read" }';

@@ -8,14 +8,14 @@ import type { EtcdOptions, Renewable } from 'folkmoot/etcd';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { rangeOf } from '../../src/backends/etcd/etcd-keys.ts';
-import { certificates } from '../support/certificates.ts';
-import { etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { everySecond, startHttpGate } from '../support/http-gate.ts';
-import { startMuteServer } from '../support/mute-server.ts';
-import { resolved } from '../support/registry-contract.ts';
-import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { etcdAccess } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { certificates } from '../support/tls/certificates.ts';
+import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { everySecond, startHttpGate } from '../support/network/http-gate.ts';
+import { startMuteServer } from '../support/network/mute-server.ts';
+import { resolved } from '../support/contracts/registry-contract.ts';
+import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
+import { etcdAccess } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const prefixes = ['folkmoot/services/', 'folkmoot/grpc/'];
 const urlOf = ({ port }: { readonly port: number }) => `https://127.0.0.1:${port}`;

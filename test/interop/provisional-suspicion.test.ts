@@ -3,9 +3,9 @@
 import { createSocket } from 'node:dgram';
 import { expect, it } from 'vitest';
 import { codec } from '../../src/wire/codec.ts';
-import { complaintsIn, startGoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 describeWithPeers('a provisional suspicion', (peer) => {
   it('is refuted by the Go agent that it accuses', async () => {

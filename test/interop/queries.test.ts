@@ -4,11 +4,11 @@
 import { defineQuery } from 'folkmoot';
 import type { FolkmootNode, RunningQuery } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/crew.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { startMixedCluster } from '../support/mixed-cluster.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
+import { Crew } from '../support/processes/crew.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { startMixedCluster } from '../support/agents/mixed-cluster.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 

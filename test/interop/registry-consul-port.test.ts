@@ -1,10 +1,10 @@
 /** The Consul backend passes the same tests against Folkmoot's Consul-compatible port as against Consul. */
 // @module-tag long
 
-import { sharedConsulTests } from '../support/consul-contract.ts';
-import { ConsulPortAgent } from '../support/consul-port-agent.ts';
-import { describeRegistry } from '../support/registry-contract.ts';
-import { consulWorld } from '../support/server-worlds.ts';
+import { sharedConsulTests } from '../support/contracts/consul-contract.ts';
+import { ConsulPortAgent } from '../support/agents/consul-port-agent.ts';
+import { describeRegistry } from '../support/contracts/registry-contract.ts';
+import { consulWorld } from '../support/servers/server-worlds.ts';
 
 let agent: ConsulPortAgent;
 

@@ -7,13 +7,17 @@ import type { ConsulOptions } from 'folkmoot/consul';
 import type { Registry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { sharedConsulTests } from '../support/consul-contract.ts';
-import { consulPeer, ConsulServer, consulToken as token } from '../support/consul-server.ts';
-import { keptWarnings } from '../support/kept-log.ts';
-import { describeRegistry, resolved } from '../support/registry-contract.ts';
-import type { World } from '../support/registry-contract.ts';
-import { consulWorld } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { sharedConsulTests } from '../support/contracts/consul-contract.ts';
+import {
+  consulPeer,
+  ConsulServer,
+  consulToken as token,
+} from '../support/servers/consul-server.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
+import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
+import type { World } from '../support/contracts/registry-contract.ts';
+import { consulWorld } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const { status, version, reason } = consulPeer ?? {};
 let consul: ConsulServer;

@@ -9,13 +9,13 @@ import type { EtcdOptions } from 'folkmoot/etcd';
 import type { Registry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { keptWarnings } from '../support/kept-log.ts';
-import { describeRegistry, resolved } from '../support/registry-contract.ts';
-import type { World } from '../support/registry-contract.ts';
-import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { etcdAccess as access, etcdWorld } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
+import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
+import type { World } from '../support/contracts/registry-contract.ts';
+import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
+import { etcdAccess as access, etcdWorld } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const { status, version, reason } = etcdPeer ?? {};
 let etcd: EtcdServer;

@@ -4,9 +4,9 @@ import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
-import { freePort } from '../support/ports.ts';
-import { describeRegistry } from '../support/registry-contract.ts';
-import type { World } from '../support/registry-contract.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { describeRegistry } from '../support/contracts/registry-contract.ts';
+import type { World } from '../support/contracts/registry-contract.ts';
 
 describeRegistry({ title: 'gossip', start: startWorld, hasServer: false });
 

@@ -19,17 +19,17 @@ import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
 import { ZooKeeperBackend } from '../../src/backends/zookeeper/zookeeper-backend.ts';
 import { ZooKeeperShell } from '../checker/subjects/zookeeper-shell.ts';
-import { Child } from '../support/child.ts';
-import { keptWarnings } from '../support/kept-log.ts';
-import { startMuteServer } from '../support/mute-server.ts';
-import { serverProgram } from '../support/peer-records.ts';
-import { freePort } from '../support/ports.ts';
-import { describeRegistry, resolved } from '../support/registry-contract.ts';
-import type { World } from '../support/registry-contract.ts';
-import { RunningSubcommand } from '../support/running-subcommand.ts';
-import { zooKeeperAccess as access, zooKeeperWorld } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
-import { hasZooKeeper, ZooKeeperServer } from '../support/zookeeper-server.ts';
+import { Child } from '../support/processes/child.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
+import { startMuteServer } from '../support/network/mute-server.ts';
+import { serverProgram } from '../support/machine/peer-records.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
+import type { World } from '../support/contracts/registry-contract.ts';
+import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
+import { zooKeeperAccess as access, zooKeeperWorld } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 const curator = ['x-discovery', 'recipes', 'framework', 'client'].map((name) => `curator-${name}`);
 const jars = [...curator, 'zookeeper', 'guava', 'slf4j-api']
@@ -87,7 +87,9 @@ describeRegistry({
       async () => {
         const { a } = registries();
         const log = await a.register({ service: 'plain', address: '10.1.2.3', port: 8_080 });
-        const source = fileURLToPath(new URL('../support/CuratorCache.java', import.meta.url));
+        const source = fileURLToPath(
+          new URL('../support/servers/CuratorCache.java', import.meta.url),
+        );
         const server = `127.0.0.1:${zooKeeper.port}`;
         const login = `${access.user}:${access.password}`;
         const quick = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', jars.join(':')];

@@ -9,16 +9,16 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '../../src/model/random.ts';
 import type { CheckStatus } from '../../src/model/service.ts';
 import { codec } from '../../src/wire/codec.ts';
-import { Crew } from '../support/crew.ts';
-import { complaintsIn, startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { startRegistryMember } from '../support/registry-member.ts';
-import type { KnownInstance, RegistryMember } from '../support/registry-member.ts';
-import { sendAtPace, startTraffic } from '../support/traffic.ts';
-import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { startRegistryMember } from '../support/nodes/registry-member.ts';
+import type { KnownInstance, RegistryMember } from '../support/nodes/registry-member.ts';
+import { sendAtPace, startTraffic } from '../support/load/traffic.ts';
+import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 /** Changes of each owner: three hundred within eight seconds. */
 const changesEach = 300;

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { checkOut, present } from '../released/check-out.ts';
 import { releases as tested } from '../released/releases.ts';
 import { publicTests } from '../released/selection.ts';
-import { commits } from '../support/peer-records.ts';
+import { commits } from '../support/machine/peer-records.ts';
 
 function publicFilesOf(version: string | undefined): string[] {
   const root = version === undefined ? present : checkOut(commits[version]!);

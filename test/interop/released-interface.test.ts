@@ -7,8 +7,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
-import { releases } from '../support/peer-records.ts';
-import { entriesOf, present, releaseOf } from '../support/releases.ts';
+import { releases } from '../support/machine/peer-records.ts';
+import { entriesOf, present, releaseOf } from '../support/machine/releases.ts';
 
 const run = promisify(execFile);
 const load = (root: string, path: string) => import(pathToFileURL(join(root, path)).href);

@@ -14,13 +14,13 @@ import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { certificates } from '../support/certificates.ts';
-import { Child } from '../support/child.ts';
-import { Crew } from '../support/crew.ts';
-import { etcdLogin, etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { SteadyRequests } from '../support/steady-requests.ts';
-import { folderUntil } from '../support/temporary-folder.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { certificates } from '../support/tls/certificates.ts';
+import { Child } from '../support/processes/child.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { SteadyRequests } from '../support/load/steady-requests.ts';
+import { folderUntil } from '../support/machine/temporary-folder.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const source = readFileSync(join(root, 'examples', 'replicated-log.mjs'), 'utf8');

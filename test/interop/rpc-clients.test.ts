@@ -11,12 +11,12 @@ import type { RpcAnswer, RpcClient, StreamEvent } from 'folkmoot/rpc';
 import { firstValueFrom, take, toArray } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent, GoAgentOptions } from '../support/go-agent.ts';
-import { startFolkmootAgent } from '../support/folkmoot-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent, GoAgentOptions } from '../support/agents/go-agent.ts';
+import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const firstKey = 'A3eSqH/PmQTjS8mmep8IJ3bFQZxsiW12+kxDMfNIl6U=';
 const secondKey = 'ZNiJaW13SqmHI02RIUDYJOqTpMG8XuWRTI50ppcywVw=';
@@ -243,7 +243,7 @@ describeWithPeers('Folkmoot’s client', (peer) => {
 });
 
 const run = promisify(execFile);
-const serfRpc = fileURLToPath(new URL('../support/serf-rpc-client.mjs', import.meta.url));
+const serfRpc = fileURLToPath(new URL('../support/agents/serf-rpc-client.mjs', import.meta.url));
 
 it('the npm package serf-rpc drives a Folkmoot agent by each of its commands', async () => {
   await using crew = new Crew();

@@ -7,15 +7,15 @@ import { serveRpc } from 'folkmoot/rpc';
 import { ReplaySubject } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { Child } from '../support/child.ts';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { runSerf } from '../support/serf-command.ts';
-import type { CommandOutcome } from '../support/serf-command.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Child } from '../support/processes/child.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { runSerf } from '../support/commands/serf-command.ts';
+import type { CommandOutcome } from '../support/commands/serf-command.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const firstKey = 'A3eSqH/PmQTjS8mmep8IJ3bFQZxsiW12+kxDMfNIl6U=';
 const secondKey = 'ZNiJaW13SqmHI02RIUDYJOqTpMG8XuWRTI50ppcywVw=';

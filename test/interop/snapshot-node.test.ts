@@ -4,14 +4,14 @@
 import { expect, it } from 'vitest';
 import type { NodeOptions } from 'folkmoot';
 import { Program, makePlace, untilFileSays } from '../integration/node/snapshot-place.ts';
-import { Crew } from '../support/crew.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
-import { describeWithPeers } from '../support/peers.ts';
-import type { Peer } from '../support/peers.ts';
-import { freePort } from '../support/ports.ts';
-import { allSeeStatus } from '../support/view.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Crew } from '../support/processes/crew.ts';
+import { startGoAgent } from '../support/agents/go-agent.ts';
+import type { GoAgent } from '../support/agents/go-agent.ts';
+import { describeWithPeers } from '../support/machine/peers.ts';
+import type { Peer } from '../support/machine/peers.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { allSeeStatus } from '../support/agents/view.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 describeWithPeers('a snapshot file of a running node', (peer) => {
   it('of a killed Folkmoot node brings a Go agent back in its place, and the reverse, and no event comes twice', async () => {

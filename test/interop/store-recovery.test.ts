@@ -5,12 +5,12 @@ import { createServer } from 'node:net';
 
 import { describe, expect, it } from 'vitest';
 
-import { consulPeer, ConsulServer } from '../support/consul-server.ts';
-import { etcdPeer, EtcdServer } from '../support/etcd-server.ts';
-import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/server-worlds.ts';
-import type { ServerWorld } from '../support/server-worlds.ts';
-import { waitFor } from '../support/wait-for.ts';
-import { hasZooKeeper, ZooKeeperServer } from '../support/zookeeper-server.ts';
+import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
+import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
+import type { ServerWorld } from '../support/servers/server-worlds.ts';
+import { waitFor } from '../support/results/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 const ttlMs = 4_000;
 

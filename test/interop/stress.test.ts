@@ -10,8 +10,8 @@ import network from '../../stress/network.ts';
 import news from '../../stress/news.ts';
 import partitions from '../../stress/partitions.ts';
 import starvation from '../../stress/starvation.ts';
-import { hasNamespaces } from '../support/peers.ts';
-import { newestPeer } from '../support/peer-records.ts';
+import { hasNamespaces } from '../support/machine/peers.ts';
+import { newestPeer } from '../support/machine/peer-records.ts';
 
 const script = fileURLToPath(new URL('../../scripts/stress.mjs', import.meta.url));
 const hasPeer = newestPeer() !== undefined;

@@ -8,11 +8,11 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { expect, it } from 'vitest';
-import { Child } from '../support/child.ts';
-import { startHttpAgent } from '../support/http-agent.ts';
-import { serverProgram } from '../support/peer-records.ts';
-import { freePort } from '../support/ports.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { Child } from '../support/processes/child.ts';
+import { startHttpAgent } from '../support/agents/http-agent.ts';
+import { serverProgram } from '../support/machine/peer-records.ts';
+import { freePort } from '../support/machine/ports.ts';
+import { waitFor } from '../support/results/wait-for.ts';
 
 const traefik = serverProgram('traefik');
 

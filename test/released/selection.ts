@@ -26,10 +26,10 @@ const aboutTheRepository = new Set([
 const aboutTheMachine = new Set([
   'package-lock.json',
   'scripts/start.mjs',
-  'test/support/child.ts',
-  'test/support/host.ts',
-  'test/support/peer-records.ts',
-  'test/support/ports.ts',
+  'test/support/processes/child.ts',
+  'test/support/machine/host.ts',
+  'test/support/machine/peer-records.ts',
+  'test/support/machine/ports.ts',
 ]);
 
 /** These folders hold the product and what is generated from it, or are the same for all releases. */

@@ -10,7 +10,7 @@ import { createRegistry } from '../../src/registry/index.ts';
 import { schedules } from '../../src/testing/fast-check.ts';
 import { createSimulation, runScenario, startCluster } from '../../src/testing/index.ts';
 import type { Scenario } from '../../src/testing/index.ts';
-import { seedOr } from '../support/seed.ts';
+import { seedOr } from '../support/runner/seed.ts';
 
 fc.configureGlobal({ seed: seedOr(7), numRuns: 25 });
 

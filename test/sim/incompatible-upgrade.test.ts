@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { registryDispatcher } from '../../src/clients/undici/index.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { blockWith } from '../support/page-lines.ts';
+import { blockWith } from '../support/results/page-lines.ts';
 
 const AsyncFunction = (async () => undefined).constructor as FunctionConstructor;
 

@@ -10,7 +10,7 @@ import { longGoneMs } from '../../src/model/long-gone.ts';
 import { conditionOf } from '../../src/model/service-summary.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { valuesIn } from '../support/metric-lines.ts';
+import { valuesIn } from '../support/results/metric-lines.ts';
 
 it('the instances of a long-gone member stay listed but count no more, until the member returns', async () => {
   const cluster = await startCluster({ nodes: 3 }, async (node) => {

@@ -7,7 +7,7 @@ import { missedEvents, profiles } from '../../src/index.ts';
 import type { FolkmootNode } from '../../src/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import type { TestCluster } from '../../src/testing/index.ts';
-import { keptWarnings } from '../support/kept-log.ts';
+import { keptWarnings } from '../support/results/kept-log.ts';
 
 interface Heard {
   readonly got: string[];

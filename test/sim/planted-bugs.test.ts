@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { schedules } from '../../src/testing/fast-check.ts';
-import { seedOr } from '../support/seed.ts';
+import { seedOr } from '../support/runner/seed.ts';
 import { fails, plantedBugs } from './planted-bugs.ts';
 
 it.each(plantedBugs)(

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 import { schedules } from '../../src/testing/fast-check.ts';
 import { Schedule, startCluster } from '../../src/testing/index.ts';
-import { seedOr } from '../support/seed.ts';
+import { seedOr } from '../support/runner/seed.ts';
 
 const seed = seedOr(7);
 

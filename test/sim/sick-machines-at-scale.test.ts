@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { seedOr } from '../support/seed.ts';
+import { seedOr } from '../support/runner/seed.ts';
 import { tellSickStory } from '../property/cluster/sick-stories.ts';
 
 const link = { peers: 1, direction: 'both', protocol: 'all', isAlone: false } as const;

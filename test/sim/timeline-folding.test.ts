@@ -5,7 +5,7 @@ import { connect, createServer as createTcpServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 
 import { printTimeline, startCluster } from '../../src/testing/index.ts';
-import { ignore, rowsOf, timelineOf } from '../support/timeline-of.ts';
+import { ignore, rowsOf, timelineOf } from '../support/simulation/timeline-of.ts';
 
 /** Runs one server for 100 s, which logs the result of `textOf` every second. */
 async function logEachSecond(textOf: (second: number) => string | undefined): Promise<void> {

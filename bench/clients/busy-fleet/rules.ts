@@ -9,7 +9,7 @@ import type { Measurement } from '../../../src/clients/balancing/measurement.ts'
 import { shuffle } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { FakeRegistry } from '../../../test/support/fake-registry.ts';
+import { FakeRegistry } from '../../../test/support/fakes/fake-registry.ts';
 
 type Instances = readonly ServiceInstance[];
 export type Client = (instances: Instances) => readonly [ServiceInstance, Measurement | undefined];

@@ -15,7 +15,7 @@ import { RegistryAgent } from 'folkmoot/http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
-import { Crew } from '../../../test/support/crew.ts';
+import { Crew } from '../../../test/support/processes/crew.ts';
 import { readMethod } from '../instances.ts';
 import { arrivalsOf, outcomeOf, serversOf } from './model.ts';
 import type { Arrival, Clock, Outcome, Response } from './model.ts';

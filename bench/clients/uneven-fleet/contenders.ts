@@ -9,9 +9,9 @@ import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { Agent } from 'undici';
 import type { Dispatcher } from 'undici';
-import { Child } from '../../../test/support/child.ts';
-import { freePort } from '../../../test/support/ports.ts';
-import { waitFor } from '../../../test/support/wait-for.ts';
+import { Child } from '../../../test/support/processes/child.ts';
+import { freePort } from '../../../test/support/machine/ports.ts';
+import { waitFor } from '../../../test/support/results/wait-for.ts';
 import type { Instance } from './instance.ts';
 
 export interface Answer {

@@ -1,10 +1,10 @@
 /** Five servers and a caller for each client. Each is a process with a node, on a host of its own. Needs root. */
 
 import { fileURLToPath } from 'node:url';
-import { OrderedChild } from '../../../test/support/ordered-child.ts';
-import { Crew } from '../../../test/support/crew.ts';
-import { createNetwork } from '../../../test/support/namespaces.ts';
-import type { NamespaceHost, Network } from '../../../test/support/namespaces.ts';
+import { OrderedChild } from '../../../test/support/processes/ordered-child.ts';
+import { Crew } from '../../../test/support/processes/crew.ts';
+import { createNetwork } from '../../../test/support/machine/namespaces.ts';
+import type { NamespaceHost, Network } from '../../../test/support/machine/namespaces.ts';
 import { builds } from './builds.ts';
 import type { Build } from './builds.ts';
 

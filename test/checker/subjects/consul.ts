@@ -3,11 +3,11 @@
 import { randomUUID } from 'node:crypto';
 
 import { pause } from '../../../bench/harness/pause.ts';
-import { consulPeer, ConsulServer, consulToken } from '../../support/consul-server.ts';
-import { consulWorld } from '../../support/server-worlds.ts';
-import type { ServerWorld } from '../../support/server-worlds.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { consulPeer, ConsulServer, consulToken } from '../../support/servers/consul-server.ts';
+import { consulWorld } from '../../support/servers/server-worlds.ts';
+import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
 import type { Operated } from './on-server.ts';

@@ -1,9 +1,9 @@
 /** etcd under the checker. */
 
-import { etcdLogin, etcdPeer, EtcdServer } from '../../support/etcd-server.ts';
-import { etcdWorld } from '../../support/server-worlds.ts';
-import type { ServerWorld } from '../../support/server-worlds.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { etcdLogin, etcdPeer, EtcdServer } from '../../support/servers/etcd-server.ts';
+import { etcdWorld } from '../../support/servers/server-worlds.ts';
+import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
 import type { Operated } from './on-server.ts';

@@ -2,11 +2,11 @@
 
 import { createObserver } from 'folkmoot/observer';
 
-import type { Child } from '../../support/child.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent, FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
-import { TcpGate } from '../../support/tcp-gate.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import type { Child } from '../../support/processes/child.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent, FolkmootAgentOptions } from '../../support/agents/folkmoot-agent.ts';
+import { TcpGate } from '../../support/network/tcp-gate.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { disposing } from '../disposing.ts';
 import type { View } from '../history.ts';
 import { viewOf } from '../program.mjs';

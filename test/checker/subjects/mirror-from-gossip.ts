@@ -8,10 +8,10 @@ import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 
 import { cutOffSince } from '../../../src/backends/mirror/candidates.ts';
-import type { Child } from '../../support/child.ts';
-import { EtcdServer } from '../../support/etcd-server.ts';
-import { etcdWorld } from '../../support/server-worlds.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import type { Child } from '../../support/processes/child.ts';
+import { EtcdServer } from '../../support/servers/etcd-server.ts';
+import { etcdWorld } from '../../support/servers/server-worlds.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { View } from '../history.ts';
 import { ownerOf, viewOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';

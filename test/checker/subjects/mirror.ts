@@ -4,11 +4,11 @@ import { fileURLToPath } from 'node:url';
 
 import { createObserver } from 'folkmoot/observer';
 
-import { Child } from '../../support/child.ts';
-import { etcdLogin, EtcdServer } from '../../support/etcd-server.ts';
-import { etcdWorld } from '../../support/server-worlds.ts';
-import { TcpGate } from '../../support/tcp-gate.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { etcdLogin, EtcdServer } from '../../support/servers/etcd-server.ts';
+import { etcdWorld } from '../../support/servers/server-worlds.ts';
+import { TcpGate } from '../../support/network/tcp-gate.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { View } from '../history.ts';
 import { ownerOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';

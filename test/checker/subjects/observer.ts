@@ -5,7 +5,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { createObserver } from 'folkmoot/observer';
 import { createRegistry } from 'folkmoot/registry';
 
-import { freePort } from '../../support/ports.ts';
+import { freePort } from '../../support/machine/ports.ts';
 import type { View } from '../history.ts';
 import { ownerOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';

@@ -10,10 +10,10 @@ import type { FolkmootNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
 import { errorMessage } from '../../../src/model/error-message.ts';
-import { OrderedChild } from '../../support/ordered-child.ts';
-import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { OrderedChild } from '../../support/processes/ordered-child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { Refusal, View } from '../history.ts';
 import { pauseChild } from '../subject.ts';
 import type { Repair, Stage, Subject, Witness } from '../subject.ts';

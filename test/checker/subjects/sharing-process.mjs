@@ -4,7 +4,7 @@ import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
 import { followView, ownerOf } from '../program.mjs';
-import { takeOrders } from '../../support/take-orders.mjs';
+import { takeOrders } from '../../support/processes/take-orders.mjs';
 
 let node;
 let owner;

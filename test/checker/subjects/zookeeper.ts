@@ -1,9 +1,9 @@
 /** ZooKeeper under the checker. It has no tokens: what expires there is a session, after each long fault. */
 
-import { zooKeeperWorld } from '../../support/server-worlds.ts';
-import type { ServerWorld } from '../../support/server-worlds.ts';
-import { waitFor } from '../../support/wait-for.ts';
-import { hasZooKeeper, ZooKeeperServer } from '../../support/zookeeper-server.ts';
+import { zooKeeperWorld } from '../../support/servers/server-worlds.ts';
+import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../../support/servers/zookeeper-server.ts';
 import { disposing } from '../disposing.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';

@@ -6,7 +6,7 @@ import { formatLine } from '../../../src/snapshot/snapshot-line.ts';
 import type { TextCodec } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { replaySnapshot } from '../../support/replay-snapshot.ts';
+import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
 import { demand, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { bytesOfFile } from '../vectors.ts';

@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
-import { hasProc } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import { hasProc } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 
 const program = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
 const run = promisify(execFile);

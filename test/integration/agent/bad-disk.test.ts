@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
 
 const run = promisify(execFile);

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { hasProc } from '../../support/host.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { hasProc } from '../../support/machine/host.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 
 interface Place {
   /** A file that only its owner may read. */

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { runProgram } from '../../../src/agent/program.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { noHost } from '../../unit/agent/commands/cli.ts';
 
 const run = promisify(execFile);
@@ -73,7 +73,7 @@ const asking: Readonly<Record<Shell, () => readonly string[]>> = {
   ],
   zsh: () => [
     '-f',
-    fileURLToPath(new URL('../../support/zsh-completion.zsh', import.meta.url)),
+    fileURLToPath(new URL('../../support/commands/zsh-completion.zsh', import.meta.url)),
     ...lines,
   ],
   fish: () => [

@@ -10,12 +10,12 @@ import type { ServiceInstance } from 'folkmoot/registry';
 import { connectRpc } from 'folkmoot/rpc';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { hasProc, loopbackName } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { hasProc, loopbackName } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const descriptorsMax = 64;
 const prefix = ['bash', '-c', `ulimit -n ${descriptorsMax}; exec "$@"`, 'bash'];

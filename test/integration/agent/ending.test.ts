@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { gracefulLeaveMsMax } from '../../../src/agent/run-agent.ts';
-import { Crew } from '../../support/crew.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { startMuteServer } from '../../support/mute-server.ts';
-import { freePort } from '../../support/ports.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { startMuteServer } from '../../support/network/mute-server.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 /** Rounds of gossip are 500 ms apart, and a leave takes some of them, and then a second. */
 const slow = '-profile=wan';
@@ -59,7 +59,7 @@ describe.concurrent('an agent', () => {
     await using crew = new Crew();
     const folder = crew.add(temporaryFolder()).path;
     const doom = join(folder, 'doom');
-    const preload = new URL('../../support/worker-doom.mjs', import.meta.url).href;
+    const preload = new URL('../../support/faults/worker-doom.mjs', import.meta.url).href;
     const agent = crew.add(
       await startFolkmootAgent({
         environment: { NODE_OPTIONS: `--import=${preload}`, FOLKMOOT_TEST_DOOM: doom },

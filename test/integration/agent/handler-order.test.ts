@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { userEventOf } from '../../unit/agent/handlers/events.ts';
 import { stage } from './handler-stage.ts';
 

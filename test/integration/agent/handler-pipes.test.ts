@@ -6,9 +6,9 @@ import { it } from 'vitest';
 
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
-import { hasExited } from '../../support/processes.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { hasExited } from '../../support/machine/processes.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { userEventOf } from '../../unit/agent/handlers/events.ts';
 import { expectLogged, stage } from './handler-stage.ts';
 

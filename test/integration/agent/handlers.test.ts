@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
-import { hasExited } from '../../support/processes.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { hasExited } from '../../support/machine/processes.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
 import { expectLogged, stage } from './handler-stage.ts';
 import type { Stage } from './handler-stage.ts';

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { hasIpv6 } from '../../support/host.ts';
-import { hasNamespaces } from '../../support/peers.ts';
-import { freePort } from '../../support/ports.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { Child } from '../../support/processes/child.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { hasIpv6 } from '../../support/machine/host.ts';
+import { hasNamespaces } from '../../support/machine/peers.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { root } from '../package/packaged-agent.ts';
 
 const main = join(root, 'dist/agent/main.js');

@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 
 it('an agent names the key of each limit that refuses a service', async () => {
   const config = {

@@ -12,10 +12,10 @@ import type { AgentLogOptions } from '../../../src/agent/agent-parts.ts';
 import { openAgentLog } from '../../../src/agent/log/agent-log.ts';
 import { syslogSystem } from '../../../src/agent/log/syslog.ts';
 import type { SyslogSystem } from '../../../src/agent/log/syslog.ts';
-import { Child } from '../../support/child.ts';
-import { hasPriorityLogger } from '../../support/host.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { hasPriorityLogger } from '../../support/machine/host.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const options: AgentLogOptions = {
   level: 'INFO',
@@ -65,7 +65,7 @@ async function machine(): Promise<Machine> {
   return new Machine(makeFolder()).open();
 }
 
-const listener = fileURLToPath(new URL('../../support/syslog-socket.pl', import.meta.url));
+const listener = fileURLToPath(new URL('../../support/commands/syslog-socket.pl', import.meta.url));
 
 describe('syslog', () => {
   it.runIf(hasPriorityLogger)(

@@ -9,7 +9,7 @@ import { serveRpc } from 'folkmoot/rpc';
 import { expect, it, vi } from 'vitest';
 
 import { timerMsMax } from '../../../src/model/timer.ts';
-import { RunningSubcommand } from '../../support/running-subcommand.ts';
+import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
 import { listening } from '../checks/listening.ts';
 import { embed } from '../node/embedded.ts';
 

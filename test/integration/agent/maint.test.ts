@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { RunningSubcommand } from '../../support/running-subcommand.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
 
 it('folkmoot maint takes a service or the node out, lists both, and puts them back', async () => {
   await using agent = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });

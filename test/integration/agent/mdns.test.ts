@@ -11,10 +11,10 @@ import { openMdns } from '../../../src/seeds/mdns/mdns.ts';
 import type { MdnsOptions } from '../../../src/seeds/mdns/mdns.ts';
 import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import type { MdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
-import { Crew } from '../../support/crew.ts';
-import { loopbackName } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { loopbackName } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let clusters = 0;
 

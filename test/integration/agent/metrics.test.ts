@@ -8,7 +8,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { expect, it } from 'vitest';
 
 import { openMetrics } from '../../../src/agent/metrics/open-metrics.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { KeptLog } from '../../unit/agent/handlers/events.ts';
 
 const none = { statsiteAddr: undefined, statsdAddr: undefined, hostName: 'web1', now: Date.now };

@@ -8,10 +8,10 @@ import { describe, expect, it } from 'vitest';
 import { LogFile, FileTaken } from '../../../src/snapshot/log-file.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
 import { lockFile } from '../../../src/system/lock-file.ts';
-import { Crew } from '../../support/crew.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { findProgram } from '../../support/programs.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 function pathOf(crew: Crew): string {
   const folder = crew.add(temporaryFolder()).path;

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { hasTerminals } from '../../support/host.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { hasTerminals } from '../../support/machine/host.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
 
 const isRoot = process.getuid?.() === 0;

@@ -8,12 +8,12 @@ import { connect } from 'node:net';
 import { lastValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { loopbackName } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { RunningSubcommand } from '../../support/running-subcommand.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { loopbackName } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 function begin(agent: FolkmootAgent, line: string): RunningSubcommand {
   return new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress });

@@ -9,11 +9,11 @@ import { describe, expect, it } from 'vitest';
 import { createNode, formatAddress } from '../../../src/index.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
-import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgentOptions } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 /** An agent with an HTTP port. `config` gets a folder for its state. */
 async function start(config: (folder: string) => object, options: FolkmootAgentOptions = {}) {

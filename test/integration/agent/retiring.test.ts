@@ -3,9 +3,9 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 
 it('an agent that is forced to leave right after SIGTERM ends as left, not as failed', async () => {
   await using crew = new Crew();

@@ -15,15 +15,15 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 import type { Examination } from '../../../src/diagnostics/doctor/examination.ts';
-import { Crew } from '../../support/crew.ts';
-import { hasProc } from '../../support/host.ts';
-import { launchFolkmootAgent, startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { freePort } from '../../support/ports.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { hasProc } from '../../support/machine/host.ts';
+import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
-const stuckDisk = fileURLToPath(new URL('../../support/stuck-disk.cjs', import.meta.url));
+const stuckDisk = fileURLToPath(new URL('../../support/faults/stuck-disk.cjs', import.meta.url));
 const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bash'];
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort('127.0.0.1')}`;
 

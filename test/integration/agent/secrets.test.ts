@@ -22,14 +22,14 @@ import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { kubernetesSource } from '../../../src/seeds/kubernetes.ts';
-import { certificates } from '../../support/certificates.ts';
-import { keptWarnings } from '../../support/kept-log.ts';
-import { KeptSpans } from '../../support/kept-spans.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { freePort } from '../../support/ports.ts';
-import { RunningSubcommand } from '../../support/running-subcommand.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
+import { KeptSpans } from '../../support/results/kept-spans.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { listening } from '../checks/listening.ts';
 import { fakeSyslog } from './fake-syslog.ts';
 

@@ -10,11 +10,11 @@ import type { FolkmootNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
 import { bootWaitMsMax } from '../../../src/agent/daemon/notify-ready.ts';
-import { Crew } from '../../support/crew.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgentOptions } from '../../support/folkmoot-agent.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgentOptions } from '../../support/agents/folkmoot-agent.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at } from '../node/embedded.ts';
 
 const newKey = (): string => randomBytes(32).toString('base64');

@@ -3,10 +3,10 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { hasTerminals } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { folkmoot, Session } from '../../support/session.ts';
+import { hasTerminals } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { folkmoot, Session } from '../../support/commands/session.ts';
 
 const escape = '\u001B[';
 

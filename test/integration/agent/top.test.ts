@@ -2,11 +2,11 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { hasTerminals } from '../../support/host.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import type { FolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { folkmoot, Session } from '../../support/session.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { hasTerminals } from '../../support/machine/host.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { folkmoot, Session } from '../../support/commands/session.ts';
 
 const leaveScreen = '\u001B[?1049l';
 

@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
-import { present } from '../../support/releases.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { present } from '../../support/machine/releases.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 const check = { id: 'health', name: 'health', ttl: '30s' };
 const large = (name: string) => ({ service: { name, tags: ['x'.repeat(600)] } });

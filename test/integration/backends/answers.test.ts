@@ -11,8 +11,8 @@ import { connectConsul } from 'folkmoot/consul';
 import { connectEtcd } from 'folkmoot/etcd';
 import { describe, expect, it } from 'vitest';
 
-import { keptWarnings } from '../../support/kept-log.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 type Handler = (request: IncomingMessage, response: ServerResponse, body: string) => unknown;
 

@@ -15,7 +15,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Closer, lingerMsMax } from '../../../src/checks/closer.ts';
 import { runProbe } from '../../../src/checks/probe.ts';
 import type { FreeProbe } from '../../../src/checks/probe.ts';
-import { certificates } from '../../support/certificates.ts';
+import { certificates } from '../../support/tls/certificates.ts';
 import { listening } from './listening.ts';
 
 const { signal } = new AbortController();

@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { Child } from '../../support/child.ts';
+import { Child } from '../../support/processes/child.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 

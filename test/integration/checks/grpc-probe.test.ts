@@ -7,8 +7,8 @@ import type { handleUnaryCall } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import type { CheckTls } from '../../../src/checks/check-spec.ts';
 import { runGrpcProbe } from '../../../src/checks/grpc-probe.ts';
-import { certificates } from '../../support/certificates.ts';
-import { freePort } from '../../support/ports.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { freePort } from '../../support/machine/ports.ts';
 import { listening } from './listening.ts';
 
 const signal = new AbortController().signal;

@@ -2,9 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
-import { hasExited } from '../../support/processes.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { hasExited } from '../../support/machine/processes.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { pidIn } from './script-place.ts';
 
 const never = new AbortController().signal;

@@ -2,9 +2,9 @@ import { createServer } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { runTcpProbe } from '../../../src/checks/tcp-probe.ts';
-import { certificates } from '../../support/certificates.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { listening } from './listening.ts';
 
 const signal = new AbortController().signal;

@@ -17,8 +17,8 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const url = 'http://log.service.folkmoot/';

@@ -18,8 +18,8 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const ip = '127.0.0.1';

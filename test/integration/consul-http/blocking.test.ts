@@ -8,7 +8,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let node: FolkmootNode;
 let other: FolkmootNode;

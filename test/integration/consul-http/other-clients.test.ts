@@ -7,8 +7,8 @@ import { formatAddress } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { listening } from '../checks/listening.ts';
 import { embed } from '../node/embedded.ts';
 

@@ -14,11 +14,11 @@ import { describe, expect, it } from 'vitest';
 import { createNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { ConsulHttpServer } from '../../../src/ports/consul-http/consul-http-server.ts';
-import { certificates } from '../../support/certificates.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { freePort } from '../../support/ports.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const { ca, server: own, client: other } = certificates;
 

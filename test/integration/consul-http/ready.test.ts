@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let node: FolkmootNode;
 let base = '';

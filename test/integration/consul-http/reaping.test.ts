@@ -5,7 +5,7 @@ import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 it("a reap neither lowers the member's index nor changes that of another member", async () => {
   const options = { bind: '127.0.0.1:0', profile: 'local', logger: false } as const;

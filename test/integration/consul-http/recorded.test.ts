@@ -11,7 +11,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { consulDifferences } from '../../../scripts/tables/consul-differences.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { maskedDifferences } from './comparable.ts';
 import { differences } from './differences.ts';
 import { ask, askInstead, exchangesOf, expectAnswer } from './recording.ts';

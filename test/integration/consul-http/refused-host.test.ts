@@ -7,7 +7,7 @@ import { createNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { expect, it } from 'vitest';
 
-import { keptWarnings } from '../../support/kept-log.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
 
 it('the HTTP port logs each of the first 16 refused host names once, with the remedy', async () => {
   const { warnings, logger } = keptWarnings();

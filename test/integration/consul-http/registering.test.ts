@@ -10,8 +10,8 @@ import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
-import { certificates } from '../../support/certificates.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { listening } from '../checks/listening.ts';
 
 interface Check {

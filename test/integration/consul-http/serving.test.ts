@@ -6,7 +6,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registration, Registry } from 'folkmoot/registry';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let node: FolkmootNode;
 let other: FolkmootNode;

@@ -10,7 +10,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { serveDns } from 'folkmoot/dns';
 import { createRegistry } from 'folkmoot/registry';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const anywhere = '127.0.0.1:0';
 

@@ -4,10 +4,10 @@
 import { Resolver } from 'node:dns/promises';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Crew } from '../../support/crew.ts';
-import { startHttpAgent } from '../../support/http-agent.ts';
-import type { HttpAgent } from '../../support/http-agent.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startHttpAgent } from '../../support/agents/http-agent.ts';
+import type { HttpAgent } from '../../support/agents/http-agent.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const crew = new Crew();
 const resolver = new Resolver();

@@ -9,7 +9,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { serveDns } from 'folkmoot/dns';
 import { createRegistry } from 'folkmoot/registry';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let node: FolkmootNode;
 

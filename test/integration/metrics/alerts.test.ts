@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { metricsText } from 'folkmoot/metrics';
 import { beforeAll, describe, expect, it } from 'vitest';
 
-import { valuesIn } from '../../support/metric-lines.ts';
+import { valuesIn } from '../../support/results/metric-lines.ts';
 import { at as addressOf, embed } from '../node/embedded.ts';
 import { falseAlertsIn } from './day.ts';
 import { asked, judge, packaging, promtool, rules } from './judge.ts';

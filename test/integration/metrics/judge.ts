@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { peerRecords } from '../../support/peer-records.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { peerRecords } from '../../support/machine/peer-records.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { scrapeMs } from './recording.ts';
 
 export const promtool = peerRecords.find(({ id }) => id === 'promtool');

@@ -9,9 +9,9 @@ import { metricsText, registerMetrics } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
 import { AggregatorRegistry, Counter, Registry } from 'prom-client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { risingIn, valuesIn } from '../../support/metric-lines.ts';
-import { startHost } from '../../support/folkmoot-host.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { risingIn, valuesIn } from '../../support/results/metric-lines.ts';
+import { startHost } from '../../support/nodes/folkmoot-host.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let node: FolkmootNode;
 let base = '';

@@ -10,8 +10,8 @@ import { metricsText } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 import { metrics } from '../../../src/diagnostics/metrics/table.ts';
-import { peerRecords } from '../../support/peer-records.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { peerRecords } from '../../support/machine/peer-records.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 const record = peerRecords.find(({ id }) => id === 'promtool');
 const packaging = fileURLToPath(new URL('../../../packaging/prometheus/', import.meta.url));

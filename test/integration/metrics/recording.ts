@@ -4,7 +4,7 @@ import { metricsText } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
 import { startCluster } from 'folkmoot/testing';
 
-import { valuesIn } from '../../support/metric-lines.ts';
+import { valuesIn } from '../../support/results/metric-lines.ts';
 
 export const scrapeMs = 30_000;
 

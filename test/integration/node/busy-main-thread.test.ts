@@ -3,10 +3,10 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startHostedNode } from '../../support/folkmoot-host.ts';
-import type { BusyWork } from '../../support/folkmoot-host.ts';
-import { aliveView, allSee } from '../../support/view.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
+import type { BusyWork } from '../../support/nodes/folkmoot-host.ts';
+import { aliveView, allSee } from '../../support/agents/view.ts';
 
 const works: readonly BusyWork[] = ['loop', 'garbage', 'heap snapshot'];
 /** Longer than the local profile takes from the first missed probe to a failure. */

@@ -3,11 +3,11 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startHost } from '../../support/folkmoot-host.ts';
-import type { HostedNode } from '../../support/folkmoot-host.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startHost } from '../../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const hourMs = 3_600_000;
 const jumps = [hourMs, -400 * 24 * hourMs, 400 * 24 * hourMs, 0];

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
+import { freePort } from '../../support/machine/ports.ts';
 
 const program = fileURLToPath(new URL('cluster-workers-program.mjs', import.meta.url));
 

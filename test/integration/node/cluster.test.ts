@@ -5,10 +5,10 @@ import type { FolkmootNode } from 'folkmoot';
 import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { MemoryNetwork } from '../../support/memory-transport.ts';
-import { Crew } from '../../support/crew.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, heard, observers, quick, runtimes, viewOf } from './embedded.ts';
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {

@@ -4,9 +4,9 @@
 import type { NameConflict } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { blockFor } from '../support/busy.ts';
 import { at, embed, observers, runtimes } from './embedded.ts';
 

@@ -7,11 +7,11 @@ import type { Socket } from 'node:net';
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { errorOf, startHostedNode } from '../../support/folkmoot-host.ts';
-import type { HostedNode } from '../../support/folkmoot-host.ts';
-import { aliveView, allSee } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { errorOf, startHostedNode } from '../../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
+import { aliveView, allSee } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 /** A process with a node in it has about thirty open. */
 const descriptors = 80;

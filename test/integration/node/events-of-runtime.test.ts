@@ -9,7 +9,7 @@ import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 class EventRecorder extends RuntimeRecorder {
   readonly heard: string[] = [];

@@ -5,8 +5,8 @@ import { createNode, FolkmootError, formatAddress } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { MemoryNetwork } from '../../support/memory-transport.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, quick } from './embedded.ts';
 
 /** Nodes on a network in memory, each with an address of its own. */

@@ -3,8 +3,8 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, runtimes } from './embedded.ts';
 
 it.each(runtimes)('the %s runtime keeps the bytes of names and tags', async (runtime) => {

@@ -7,13 +7,13 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
-import { hasNamespaces } from '../../support/peers.ts';
-import { findProgram } from '../../support/programs.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { hasNamespaces } from '../../support/machine/peers.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 const run = promisify(execFile);
 const program = fileURLToPath(new URL('ip-versions-program.mjs', import.meta.url));
-const noIpv6 = fileURLToPath(new URL('../../support/no-ipv6.c', import.meta.url));
+const noIpv6 = fileURLToPath(new URL('../../support/faults/no-ipv6.c', import.meta.url));
 
 const [ipv4, ipv6] = ['10.9.9.3', '[fd00:9::3]'];
 const addIpv4 = 'ip address add 10.9.9.3/24 dev eth0';

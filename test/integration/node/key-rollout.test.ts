@@ -6,8 +6,8 @@ import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
 const secrets = { encryptKey: new Uint8Array(32).fill(9), label: 'shop' };

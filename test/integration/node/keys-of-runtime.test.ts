@@ -8,12 +8,12 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished 
 import type { KeyOperation } from '../../../src/core/messaging/keyring.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const [first, second] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
 const text = (key: Uint8Array): string => Buffer.from(key).toString('base64');

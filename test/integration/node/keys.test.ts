@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { startTraffic } from '../../support/traffic.ts';
-import { aliveView, allSee } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { startTraffic } from '../../support/load/traffic.ts';
+import { aliveView, allSee } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers } from './embedded.ts';
 
 const oldKey = Buffer.alloc(32, 1).toString('base64');

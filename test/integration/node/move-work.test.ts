@@ -4,9 +4,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const path = fileURLToPath(new URL('../../../examples/move-work.mjs', import.meta.url));
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
+import { Child } from '../../support/processes/child.ts';
 
 const example = fileURLToPath(new URL('../../../examples/orders.mjs', import.meta.url));
 

@@ -6,8 +6,8 @@ import type { NodeOptions } from 'folkmoot';
 
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../../src/checks/registrar-protocol.ts';
-import { OrderedChild } from '../../support/ordered-child.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { OrderedChild } from '../../support/processes/ordered-child.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { quick } from './embedded.ts';
 
 /** What the program was told, as it wrote it down. */
@@ -26,7 +26,7 @@ export interface ProgramEvent {
   readonly told?: number;
 }
 
-const killer = fileURLToPath(new URL('../../support/worker-killer.cjs', import.meta.url));
+const killer = fileURLToPath(new URL('../../support/faults/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('registry-plumbing-program.mjs', import.meta.url));
 
 export class PlumbedProgram extends OrderedChild {

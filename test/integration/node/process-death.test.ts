@@ -3,11 +3,15 @@
 
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
-import { Crew } from '../../support/crew.ts';
-import { startHostedNode } from '../../support/folkmoot-host.ts';
-import type { HostedNode, HostedNodeOptions, ToldEvent } from '../../support/folkmoot-host.ts';
-import { allSee, aliveView } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
+import type {
+  HostedNode,
+  HostedNodeOptions,
+  ToldEvent,
+} from '../../support/nodes/folkmoot-host.ts';
+import { allSee, aliveView } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 /** No suspicion of a cluster of the `lan` profile ends sooner: what is known before is not known by it. */
 const suspicionMsMin = 4_000;

@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { runtimes } from './embedded.ts';
 
 describe.each(runtimes)('a program with the %s runtime', (runtime) => {

@@ -10,7 +10,7 @@ import { recorderDefaults } from '../../../src/recorder/bounds.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from '../../../src/workers/runtime.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';

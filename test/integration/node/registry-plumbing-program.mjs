@@ -5,7 +5,7 @@
 
 import { createNode, formatAddress } from '../../../build/index.js';
 import { internalsOf } from '../../../build/node/internals.js';
-import { takeOrders } from '../../support/take-orders.mjs';
+import { takeOrders } from '../../support/processes/take-orders.mjs';
 
 const deltas = [];
 let inner;

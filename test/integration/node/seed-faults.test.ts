@@ -7,9 +7,9 @@ import type { AddressInfo } from 'node:net';
 
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { keptWarnings } from '../../support/kept-log.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, quick } from './embedded.ts';
 
 describe.concurrent('a command', () => {

@@ -7,14 +7,14 @@ import { fileURLToPath } from 'node:url';
 import { metricsText } from 'folkmoot/metrics';
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { Crew } from '../../support/crew.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { hasNamespaces } from '../../support/peers.ts';
-import { freePort } from '../../support/ports.ts';
-import { hasExited } from '../../support/processes.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { hasNamespaces } from '../../support/machine/peers.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { hasExited } from '../../support/machine/processes.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
 const program = fileURLToPath(new URL('seeds-program.mjs', import.meta.url));

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { FolkmootError } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
-import { aliveView, allSee } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { aliveView, allSee } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers, runtimes } from './embedded.ts';
 import { listening, makePlace, makeSmallDisk } from './snapshot-place.ts';
 import type { Place } from './snapshot-place.ts';

@@ -8,9 +8,9 @@ import { promisify } from 'node:util';
 
 import type { FolkmootNode, NodeLogger, NodeOptions } from 'folkmoot';
 
-import { Child } from '../../support/child.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { replayed } from '../../unit/snapshot/world.ts';
 import type { PlainState } from '../../unit/snapshot/world.ts';
 import { quick } from './embedded.ts';
@@ -80,7 +80,7 @@ export function listening(): { readonly notes: readonly string[]; readonly logge
   return { notes, logger: { debug: () => undefined, info: keep, warn: keep, error: keep } };
 }
 
-const killer = fileURLToPath(new URL('../../support/worker-killer.cjs', import.meta.url));
+const killer = fileURLToPath(new URL('../../support/faults/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('snapshot-program.mjs', import.meta.url));
 
 export interface ProgramOptions {

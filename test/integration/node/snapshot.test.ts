@@ -4,9 +4,9 @@
 import type { NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers, runtimes, viewOf } from './embedded.ts';
 import { Program, heardBy, listening, makePlace, untilFileSays } from './snapshot-place.ts';
 

@@ -7,11 +7,11 @@ import { createServer } from 'node:net';
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startHostedNode } from '../../support/folkmoot-host.ts';
-import type { HostedNode } from '../../support/folkmoot-host.ts';
-import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 it('a node whose port was stolen for a moment comes back, and nobody saw it fail', async () => {
   await using crew = new Crew();

@@ -11,8 +11,8 @@ import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { exportMetrics, exportSpans } from 'folkmoot/opentelemetry';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import { KeptSpans } from '../../support/kept-spans.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { KeptSpans } from '../../support/results/kept-spans.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let a: FolkmootNode;
 let b: FolkmootNode;

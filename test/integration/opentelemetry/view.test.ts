@@ -13,8 +13,8 @@ import { exportMetrics } from 'folkmoot/opentelemetry';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { blockWith } from '../../support/page-lines.ts';
-import { freePort } from '../../support/ports.ts';
+import { blockWith } from '../../support/results/page-lines.ts';
+import { freePort } from '../../support/machine/ports.ts';
 import { listening } from '../checks/listening.ts';
 
 class Reader extends MetricReader {

@@ -3,8 +3,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { Child } from '../../support/child.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { Child } from '../../support/processes/child.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 export async function compiled(code: string): Promise<{ errors: string; javaScript: string }> {

@@ -7,7 +7,7 @@ import { join, relative } from 'node:path';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 import { BuiltDeclarations } from './unnameable-types.ts';
 

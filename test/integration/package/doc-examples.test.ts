@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { Declarations } from '../../../scripts/api/declarations.ts';
 import { readSubpaths } from '../../../scripts/api/subpaths.ts';
 import { root } from '../../../scripts/tables/root.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 
 /** An example may use these names, and Folkmoot's exports, without declaring them. */
 const given = `

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 
 import { describe, expect, it } from 'vitest';
 
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { root, startPackaged } from './packaged-agent.ts';
 
 const instructions = readFileSync(join(root, 'packaging', 'Dockerfile'), 'utf8')

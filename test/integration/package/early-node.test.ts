@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { createRegistry } from 'folkmoot/registry';
 import { afterAll, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const folder = folderUntil(afterAll);

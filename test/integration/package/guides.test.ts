@@ -7,11 +7,11 @@ import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { blockWith } from '../../support/page-lines.ts';
-import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { blockWith } from '../../support/results/page-lines.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { compiled } from './compiled.ts';
 import { root } from './packaged-agent.ts';
 

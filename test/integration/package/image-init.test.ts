@@ -8,10 +8,10 @@ import { join } from 'node:path';
 
 import { expect, it, onTestFinished } from 'vitest';
 
-import { Child } from '../../support/child.ts';
+import { Child } from '../../support/processes/child.ts';
 import { entryPointOf } from '../../support/kubernetes/container.ts';
-import { findProgram } from '../../support/programs.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const entryPoint = join(root, 'packaging', ...entryPointOf('folkmoot:'));

@@ -9,11 +9,11 @@ import { promisify } from 'node:util';
 
 import { expect, it, onTestFinished } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { blockWith } from '../../support/page-lines.ts';
-import { freePort } from '../../support/ports.ts';
-import { folderUntil, makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { blockWith } from '../../support/results/page-lines.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { folderUntil, makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
 const run = promisify(execFile);

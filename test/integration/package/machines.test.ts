@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const page = readFileSync(join(root, 'docs/reference/MACHINES.md'), 'utf8');

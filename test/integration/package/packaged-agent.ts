@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../../src/ports/rpc/index.ts';
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 const script = join(root, 'dist', 'agent', 'main.js');

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { compiled } from './compiled.ts';
 import { root } from './packaged-agent.ts';
 

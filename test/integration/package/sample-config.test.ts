@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 
 import { createNode } from '../../../src/index.ts';
 import { createRegistry } from '../../../src/registry/index.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { root, startPackaged } from './packaged-agent.ts';
 
 describe('the sample configuration', () => {

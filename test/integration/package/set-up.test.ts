@@ -8,8 +8,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
-import { findProgram } from '../../support/programs.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { root } from './packaged-agent.ts';
 
 const run = promisify(execFile);

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { root, startPackaged } from './packaged-agent.ts';
 
 const text = readFileSync(join(root, 'packaging', 'folkmoot.service'), 'utf8');

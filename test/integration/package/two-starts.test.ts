@@ -4,9 +4,9 @@ import { chmodSync, cpSync, readFileSync, statSync, utimesSync, writeFileSync } 
 import { delimiter, join } from 'node:path';
 import { expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { HostProject, repository } from '../support/host-project.ts';
 
 /** Returns code that waits for a file, and ends its process if the parent is gone. */

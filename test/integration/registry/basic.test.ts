@@ -9,9 +9,9 @@ import { createRegistry, defineService } from 'folkmoot/registry';
 import type { ChangeSet, CheckStatus, Registry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { aliveView, allSee } from '../../support/view.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { aliveView, allSee } from '../../support/agents/view.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers, runtimes } from '../node/embedded.ts';
 
 interface Server {

@@ -2,9 +2,9 @@
 
 import { expect } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startRegistryCluster } from '../../support/service-host.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startRegistryCluster } from '../../support/nodes/service-host.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const nodes = 5;
 

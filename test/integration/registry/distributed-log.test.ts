@@ -5,9 +5,17 @@ import { rmSync } from 'node:fs';
 
 import { beforeAll, describe, expect, it } from 'vitest';
 
-import { LogCluster, compileLogExample, runExample } from '../../support/log-server.ts';
-import { expectAllAgree, expectLogSurvives, expectOrdered } from '../../support/log-story.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import {
+  LogCluster,
+  compileLogExample,
+  runExample,
+} from '../../support/example-logs/log-server.ts';
+import {
+  expectAllAgree,
+  expectLogSurvives,
+  expectOrdered,
+} from '../../support/example-logs/log-story.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 describe('the distributed log', () => {
   beforeAll(() => compileLogExample());

@@ -3,10 +3,10 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { startRegistryCluster } from '../../support/service-host.ts';
-import type { RegistryHost } from '../../support/service-host.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startRegistryCluster } from '../../support/nodes/service-host.ts';
+import type { RegistryHost } from '../../support/nodes/service-host.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const pauseMs = 2_000;
 

@@ -10,7 +10,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
+import { Crew } from '../../support/processes/crew.ts';
 import { at, embed } from '../node/embedded.ts';
 
 async function member(crew: Crew, name: string, options: Parameters<typeof embed>[1] = {}) {

@@ -14,8 +14,8 @@ import type { Peer } from '../../../examples/distributed-log/replicator.ts';
 import { Store } from '../../../examples/distributed-log/store.ts';
 import { Followers } from '../../../src/node/follow.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 let home = '';
 const servers = new Set<TestServer>();

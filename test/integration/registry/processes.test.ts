@@ -4,10 +4,10 @@
 import { describe, expect, it } from 'vitest';
 
 import type { CheckStatus } from '../../../src/model/service.ts';
-import { Crew } from '../../support/crew.ts';
-import { startRegistryCluster, startRegistryHost } from '../../support/service-host.ts';
-import type { HeardChange, RegistryHost } from '../../support/service-host.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { startRegistryCluster, startRegistryHost } from '../../support/nodes/service-host.ts';
+import type { HeardChange, RegistryHost } from '../../support/nodes/service-host.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 describe('services of real processes', () => {
   it('are no longer resolved when their process is killed, and return when it restarts', async () => {

@@ -20,9 +20,9 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

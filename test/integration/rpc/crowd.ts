@@ -8,9 +8,9 @@ import { connectRpc } from 'folkmoot/rpc';
 import type { RpcClient } from 'folkmoot/rpc';
 import { expect } from 'vitest';
 
-import type { Crew } from '../../support/crew.ts';
-import { startFolkmootAgent } from '../../support/folkmoot-agent.ts';
-import { residentBytes } from '../../support/processes.ts';
+import type { Crew } from '../../support/processes/crew.ts';
+import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { residentBytes } from '../../support/machine/processes.ts';
 
 const connections = 1_000;
 /** Besides these, each with a monitor; some have many streams too, and do not read what they are told. */

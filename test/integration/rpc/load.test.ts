@@ -5,9 +5,9 @@ import { rpcLimits, serveRpc } from 'folkmoot/rpc';
 import { Subject } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { UdpPinger } from '../../support/udp-pinger.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { UdpPinger } from '../../support/network/udp-pinger.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 import { crowdedAgent, handshake, mebibyte, monitor, rounds, startSocket } from './crowd.ts';
 

@@ -7,9 +7,9 @@ import type { Registry } from 'folkmoot/registry';
 import { connectRpc, NodeBackend, RpcServer, serveRpc } from 'folkmoot/rpc';
 import { describe, expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
-import { TcpGate } from '../../support/tcp-gate.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { TcpGate } from '../../support/network/tcp-gate.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const ip = '127.0.0.1';

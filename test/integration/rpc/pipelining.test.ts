@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { encodeHeader, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
 import { commands, extensionBody, requestHeader } from '../../../src/ports/rpc/protocol.ts';
 import { RpcServer } from '../../../src/ports/rpc/server/rpc-server.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ScriptedBackend } from '../../unit/ports/rpc/scripted-backend.ts';
 
 const header = (Command: string, Seq = 1) => valueOf(requestHeader, { Command, Seq });

@@ -11,8 +11,8 @@ import type { FolkmootNode } from 'folkmoot';
 import { ReplaySubject, firstValueFrom, interval, map, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const loopback = { ip: '127.0.0.1', port: 0 };

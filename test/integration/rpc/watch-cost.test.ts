@@ -6,7 +6,7 @@ import { firstValueFrom } from 'rxjs';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { formatAddress } from '../../../src/model/address.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 
 afterEach(() => void vi.restoreAllMocks());

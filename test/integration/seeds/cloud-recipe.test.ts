@@ -16,12 +16,12 @@ import { fileURLToPath } from 'node:url';
 import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { hasLoopbackRange } from '../../support/host.ts';
-import { freePort } from '../../support/ports.ts';
-import { findProgram } from '../../support/programs.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { hasLoopbackRange } from '../../support/machine/host.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const page = readFileSync(join(root, 'docs/guides/CLOUD-SEEDS.md'), 'utf8');

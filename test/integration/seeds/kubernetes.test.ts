@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { kubernetesSource } from '../../../src/seeds/kubernetes.ts';
-import { certificates } from '../../support/certificates.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 type Handler = (url: URL, response: ServerResponse) => unknown;
 

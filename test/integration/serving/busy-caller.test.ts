@@ -12,8 +12,8 @@ import { createRegistry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { hasExited } from '../../support/processes.ts';
+import { Child } from '../../support/processes/child.ts';
+import { hasExited } from '../../support/machine/processes.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));

@@ -6,8 +6,8 @@ import { profiles } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { Agent, request } from 'undici';
 
-import { Child } from '../../support/child.ts';
-import { Crew } from '../../support/crew.ts';
+import { Child } from '../../support/processes/child.ts';
+import { Crew } from '../../support/processes/crew.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('busy-program.mjs', import.meta.url));

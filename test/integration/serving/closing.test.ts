@@ -9,9 +9,9 @@ import { fileURLToPath } from 'node:url';
 
 import { describe, expect, it } from 'vitest';
 
-import { certificates } from '../../support/certificates.ts';
-import { Child } from '../../support/child.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { Child } from '../../support/processes/child.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ip, member, portOf } from './member.ts';
 
 const check = { intervalMs: 100, timeoutMs: 5_000 };

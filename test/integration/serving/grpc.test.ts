@@ -9,7 +9,7 @@ import type { sendUnaryData } from '@grpc/grpc-js';
 import { registerResolver } from 'folkmoot/grpc';
 import { describe, expect, it } from 'vitest';
 
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ip, member } from './member.ts';
 
 const bytes = (value: Buffer): Buffer => value;

@@ -10,7 +10,7 @@ import type { Registry, ServeOptions } from 'folkmoot/registry';
 import { startCluster } from 'folkmoot/testing';
 import { describe, expect, it } from 'vitest';
 
-import { hasIpv6 } from '../../support/host.ts';
+import { hasIpv6 } from '../../support/machine/host.ts';
 import { embed } from '../node/embedded.ts';
 import { ask } from './member.ts';
 

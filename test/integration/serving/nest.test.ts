@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ip } from './member.ts';
 
 const guide = readFileSync(new URL('../../../docs/guides/SERVICES.md', import.meta.url), 'utf8');

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { freePort } from '../../support/ports.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { cluster } from './busy-cluster.ts';
 
 const folder = folderUntil(afterAll);

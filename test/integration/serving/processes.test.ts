@@ -8,11 +8,11 @@ import { profiles } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { freePort } from '../../support/ports.ts';
-import { SteadyRequests } from '../../support/steady-requests.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { SteadyRequests } from '../../support/load/steady-requests.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, heard } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));

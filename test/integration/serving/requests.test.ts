@@ -16,8 +16,8 @@ import { RegistryHttpsAgent, timeLeftMs } from 'folkmoot/http';
 import type { Registry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
-import { certificates } from '../../support/certificates.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ip, member, portOf } from './member.ts';
 
 describe('the idle timeout of a served server', () => {

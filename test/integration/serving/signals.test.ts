@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { startMuteServer } from '../../support/mute-server.ts';
+import { Child } from '../../support/processes/child.ts';
+import { startMuteServer } from '../../support/network/mute-server.ts';
 
 /** Runs a program that calls `signal()` when it wants to be stopped. */
 async function run(program: string): Promise<{ code: number | null; output: string }> {

@@ -15,8 +15,8 @@ import { Client } from 'undici';
 import { describe, expect, it } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 
-import { certificates } from '../../support/certificates.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { ask, ip, member, portOf } from './member.ts';
 
 type Handler = (request: http.IncomingMessage, response: http.ServerResponse) => void;

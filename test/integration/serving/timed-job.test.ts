@@ -13,10 +13,10 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
 import { afterAll, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { Crew } from '../../support/crew.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('timed-job-program.mjs', import.meta.url));

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { startCluster } from 'folkmoot/testing';
 import { expect, it } from 'vitest';
-import { seedOr } from '../../support/seed.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { seedOr } from '../../support/runner/seed.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 /** This only ends a run that hangs. The log takes minutes, and syncs real files. */
 const timeoutMs = 1_200_000;

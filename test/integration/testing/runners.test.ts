@@ -4,7 +4,7 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { blockWith } from '../../support/page-lines.ts';
+import { blockWith } from '../../support/results/page-lines.ts';
 import { HostProject } from '../support/host-project.ts';
 
 const page = 'guides/TESTING-YOUR-SERVERS.md';

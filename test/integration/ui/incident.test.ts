@@ -18,7 +18,7 @@ import {
   openBrowser,
   paleTexts,
   textOf,
-} from '../../support/browser.ts';
+} from '../../support/browser/browser.ts';
 
 const screenshots = '.cache/test/page';
 const word = 'w'.repeat(120);

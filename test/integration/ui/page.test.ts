@@ -21,10 +21,14 @@ import {
   openBrowser,
   paleTexts,
   textOf,
-} from '../../support/browser.ts';
-import { startHostedNode } from '../../support/folkmoot-host.ts';
-import type { HostedNode } from '../../support/folkmoot-host.ts';
-import { expectEachRowFound, openSearchablePage, searchFor } from '../../support/page-search.ts';
+} from '../../support/browser/browser.ts';
+import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
+import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
+import {
+  expectEachRowFound,
+  openSearchablePage,
+  searchFor,
+} from '../../support/browser/page-search.ts';
 
 const hostile = '<img src=x onerror="document.title=\'run\'">';
 const readToken = 'let me see';

@@ -6,8 +6,8 @@ import { build } from 'rolldown';
 import { afterAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 
-import { Child } from '../../support/child.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { HostProject, repository } from '../support/host-project.ts';
 
 const project = new HostProject({

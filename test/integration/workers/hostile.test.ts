@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
-import { hasNamespaces } from '../../support/peers.ts';
+import { hasNamespaces } from '../../support/machine/peers.ts';
 
 const size = {
   packets: 20,

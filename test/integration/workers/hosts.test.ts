@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import tls from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
-import { certificates } from '../../support/certificates.ts';
+import { certificates } from '../../support/tls/certificates.ts';
 import { HostProject, repository } from '../support/host-project.ts';
 
 const inThread = (code: string): string => `

@@ -7,11 +7,11 @@ import type { EngineOptions } from '../../../src/core/options.ts';
 import type { Output, ReceivedEvent, ReceivedQuery } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
-import { memoryNetwork } from '../../support/memory-transport.ts';
+import { memoryNetwork } from '../../support/fakes/memory-transport.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const question: Output = {
   kind: 'consult',

@@ -13,8 +13,8 @@ import { blockFor } from '../support/busy.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { waitFor } from '../../support/wait-for.ts';
-import { recordOf } from '../../support/service-record.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
+import { recordOf } from '../../support/fakes/service-record.ts';
 
 /** Remembers the statuses of the checks of the own service `api`, in the order in which they are told. */
 class ServicesRecorder extends RuntimeRecorder {

@@ -7,7 +7,7 @@ import type { Runtime, RuntimeListener, RuntimeOptions } from '../../../src/work
 import { runtimeOptions } from '../support/runtime-options.ts';
 import type { TestRuntimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 export interface RuntimeSubject {
   readonly start: (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;

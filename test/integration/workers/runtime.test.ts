@@ -1,6 +1,6 @@
 // @module-tag long
 import { startInline } from '../../../src/workers/inline-host.ts';
-import { memoryNetwork } from '../../support/memory-transport.ts';
+import { memoryNetwork } from '../../support/fakes/memory-transport.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { describeRuntime } from './runtime-conformance.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';

@@ -6,8 +6,8 @@ import { setTimeout as pass } from 'node:timers/promises';
 import type { PartitionStatus } from 'folkmoot/registry';
 
 import type { DiskFault, LogStory } from '../../property/registry/log-faults.ts';
-import { createNetwork } from '../../support/namespaces.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { createNetwork } from '../../support/machine/namespaces.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { Ledger } from './ledger.ts';
 import type { Server } from './server.ts';
 import { Site } from './site.ts';

@@ -7,12 +7,14 @@ import { fileURLToPath } from 'node:url';
 
 import { Pool } from 'undici';
 
-import { Child } from '../../support/child.ts';
-import type { NamespaceHost } from '../../support/namespaces.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import type { NamespaceHost } from '../../support/machine/namespaces.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { Disk } from './disk.ts';
 
-const program = fileURLToPath(new URL('../../support/log-host-process.mjs', import.meta.url));
+const program = fileURLToPath(
+  new URL('../../support/example-logs/log-host-process.mjs', import.meta.url),
+);
 const patience = { deadlineMs: 120_000 };
 
 export interface ServerOptions {

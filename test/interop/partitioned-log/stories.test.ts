@@ -7,9 +7,9 @@ import { describe, expect, it } from 'vitest';
 
 import { logStoriesWithEveryFault } from '../../property/registry/log-faults.ts';
 import type { LogStory } from '../../property/registry/log-faults.ts';
-import { etcdPeer } from '../../support/etcd-server.ts';
-import { hasNamespaces } from '../../support/peers.ts';
-import { seedOr } from '../../support/seed.ts';
+import { etcdPeer } from '../../support/servers/etcd-server.ts';
+import { hasNamespaces } from '../../support/machine/peers.ts';
+import { seedOr } from '../../support/runner/seed.ts';
 import { canMount } from './disk.ts';
 import { playLogStory } from './play.ts';
 

@@ -9,11 +9,11 @@ import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { Child } from '../../support/child.ts';
-import type { Crew } from '../../support/crew.ts';
-import { findProgram } from '../../support/programs.ts';
-import { makeFolder, removeFolder } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import type { Crew } from '../../support/processes/crew.ts';
+import { findProgram } from '../../support/machine/programs.ts';
+import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const fileSystems = {
   // Without these options, ext4 commits every 5 s and flushes a renamed file, which would hide a missing sync.

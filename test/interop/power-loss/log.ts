@@ -5,10 +5,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 import { Dice } from '../../../stress/support/random.ts';
-import { Child } from '../../support/child.ts';
-import type { Crew } from '../../support/crew.ts';
-import { freePort } from '../../support/ports.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Child } from '../../support/processes/child.ts';
+import type { Crew } from '../../support/processes/crew.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { cutPower, makeDisks } from './disk.ts';
 import type { Disk } from './disk.ts';
 import { cutUnderLoad, patience, withCrew } from './scene.ts';

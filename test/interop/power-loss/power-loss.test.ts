@@ -4,7 +4,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { seedOr } from '../../support/seed.ts';
+import { seedOr } from '../../support/runner/seed.ts';
 import { playAgents } from './agents.ts';
 import { canCutPower } from './disk.ts';
 import { playLog } from './log.ts';

@@ -1,7 +1,7 @@
 /** What the scenes share: their options, their clean-up, and clients that keep working until the power goes. */
 
-import { Crew } from '../../support/crew.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { Crew } from '../../support/processes/crew.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { FileSystem } from './disk.ts';
 
 export interface Play {

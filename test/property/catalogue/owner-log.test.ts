@@ -10,7 +10,7 @@ import { isAhead } from '../../../src/catalogue/order.ts';
 import type { CatalogueVersion } from '../../../src/catalogue/order.ts';
 import { OwnerLog } from '../../../src/catalogue/owner-log.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const owner = 'owner';
 const replicas = 4;

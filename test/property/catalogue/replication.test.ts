@@ -7,7 +7,7 @@
 import fc from 'fast-check';
 import { it } from 'vitest';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { anything, newCluster, openings, restarts, settle, tellWithServices } from './stories.ts';
 
 const replicates = (stories: typeof anything, options: SimulationOptions = {}) =>

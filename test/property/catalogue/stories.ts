@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { ScenarioRun, createSimulation } from '../../../src/testing/index.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
-import { waits } from '../../support/waits.ts';
+import { waits } from '../../support/runner/waits.ts';
 import { canHappen, isAlive, stories, tell } from '../cluster/stories.ts';
 import type { Cluster, Story } from '../cluster/stories.ts';
 

@@ -7,8 +7,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CheckStatus, ServiceMode } from '../../../src/model/service.ts';
-import { cases } from '../../support/cases.ts';
-import { settled } from '../../support/manual-clock.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { settled } from '../../support/fakes/manual-clock.ts';
 import { put, refused, registration, Stage, tcp } from '../../unit/checks/stage.ts';
 
 const ids = ['api-1', 'api-2'] as const;

@@ -11,7 +11,7 @@ import type { Dispatcher } from 'undici';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import { registryDispatcher } from '../../../src/clients/undici/index.ts';
 import type { ClientOptions } from '../../../src/clients/undici/index.ts';
-import type { FakeRegistry } from '../../support/fake-registry.ts';
+import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { testCertificate as ca } from '../../unit/clients/certificate.ts';
 
 export const host = 'log.service.folkmoot';

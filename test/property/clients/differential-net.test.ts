@@ -12,13 +12,13 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { connect, createSocket } from '../../../src/clients/net/index.ts';
-import { cases } from '../../support/cases.ts';
-import { certificates } from '../../support/certificates.ts';
-import { expectOverall } from '../../support/counterexample.ts';
-import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
-import { freePort } from '../../support/ports.ts';
-import { slowAcceptor } from '../../support/slow-acceptor.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
+import { FakeRegistry, instanceAt } from '../../support/fakes/fake-registry.ts';
+import { freePort } from '../../support/machine/ports.ts';
+import { slowAcceptor } from '../../support/network/slow-acceptor.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const ip = '127.0.0.1';
 const context = new AsyncLocalStorage<string>();

@@ -12,7 +12,7 @@ import { vi } from 'vitest';
 import type { MockInstance } from 'vitest';
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../support/fakes/fake-registry.ts';
 import { testCertificate, testKey } from '../../unit/clients/certificate.ts';
 
 const now = performance.now.bind(performance);

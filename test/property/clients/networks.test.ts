@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { lan, networks } from '../cluster/networks.ts';
 import { libraries } from './callers.ts';
 import { startFleet } from './networked-fleet.ts';

@@ -10,9 +10,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { bodyFormNames, byAddress, byName, libraries } from './callers.ts';
 import type { Call, Caller } from './callers.ts';
 import { faults, Fleet } from './machines.ts';

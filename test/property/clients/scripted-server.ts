@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 
-import { FakeRegistry } from '../../support/fake-registry.ts';
+import { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { testCertificate, testKey } from '../../unit/clients/certificate.ts';
 import { served } from '../../unit/clients/servers.ts';
 import { host } from './callers.ts';

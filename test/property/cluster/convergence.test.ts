@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { lay, networks } from './networks.ts';
 import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';

@@ -7,8 +7,8 @@ import { expect, it } from 'vitest';
 import { seededRandom, shuffle } from '../../../src/model/random.ts';
 import { createRegistry } from '../../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../../src/testing/index.ts';
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
 
 const seeds = fc.noShrink(fc.nat(2 ** 31 - 1));
 const quiet = { checks: 'sampled', trace: 'off' } as const;

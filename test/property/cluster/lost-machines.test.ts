@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
-import { msUntilFailed } from '../../support/lost-machines.ts';
-import type { Loss } from '../../support/lost-machines.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { msUntilFailed } from '../../support/simulation/lost-machines.ts';
+import type { Loss } from '../../support/simulation/lost-machines.ts';
 
 /** SWIM probes in random order, so even the time for one machine varies by seconds. It is also the cheapest to repeat. */
 function meanMs(loss: Loss): number {

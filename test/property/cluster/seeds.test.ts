@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { it } from 'vitest';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { seedStories, tellSeedStory } from './seed-stories.ts';
 
 it('servers with an unreliable source of seeds end in one cluster, and are all ready', async () => {

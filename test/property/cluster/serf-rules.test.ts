@@ -6,7 +6,7 @@ import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import {
   inputOf,
   newEngine,

@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
 import { sickStories, tellSickStory } from './sick-stories.ts';
 
 it.each([

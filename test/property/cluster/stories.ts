@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { ScenarioRun, createSimulation, formatOperation } from '../../../src/testing/index.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
-import { waits } from '../../support/waits.ts';
+import { waits } from '../../support/runner/waits.ts';
 
 export interface Cluster {
   readonly simulation: Simulation;

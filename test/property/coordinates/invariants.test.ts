@@ -17,7 +17,7 @@ import { Coordinates } from '../../../src/coordinates/coordinates.ts';
 import { nearestFirst, rttMs } from '../../../src/coordinates/proximity.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const { dimensions, errorMax, heightMinSeconds } = defaultCoordinateConfig;
 const peersMax = 4;

@@ -7,7 +7,7 @@ import { MemberNames } from '../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../src/ports/dns/zone.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const zone = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 1 });
 const self = { name: 'a', ip: '10.0.0.1', status: 'alive', tags: new Map() };

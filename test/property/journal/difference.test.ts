@@ -8,7 +8,7 @@ import type { Members } from '../../../src/model/evolve.ts';
 import type { Member } from '../../../src/model/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 /** What was known before a gap, and what is true after it. */

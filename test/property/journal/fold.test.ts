@@ -7,7 +7,7 @@ import { isReachable } from '../../../src/machines/member-product.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 20 });

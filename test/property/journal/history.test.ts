@@ -8,7 +8,7 @@ import type { Members } from '../../../src/model/evolve.ts';
 import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });

@@ -11,7 +11,7 @@ import type { Member } from '../../../src/model/member.ts';
 import { lifecycleStateOf } from '../../../src/model/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const name = 'a';

@@ -6,8 +6,8 @@ import { createActor, fromPromise } from 'xstate';
 import { checkMachine, statusOfCheck } from '../../../src/machines/index.ts';
 import type { CheckMachineInput, CheckOutcome } from '../../../src/machines/index.ts';
 import type { CheckStatus } from '../../../src/model/service.ts';
-import { cases } from '../../support/cases.ts';
-import { ManualClock } from '../../support/manual-clock.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { ManualClock } from '../../support/fakes/manual-clock.ts';
 
 const statuses = ['passing', 'warning', 'critical'] as const;
 const status = fc.constantFrom(...statuses);

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { PacketMessage } from '../../../src/model/message.ts';
 import { changesOf } from '../../../scripts/tables/state-diagram.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import {
   anybody,
   inputOf,

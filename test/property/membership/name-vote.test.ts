@@ -6,7 +6,7 @@ import { ipToBytes } from '../../../src/model/address.ts';
 import type { Address } from '../../../src/model/address.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';
 import { Scene } from '../../unit/core/scene.ts';
 

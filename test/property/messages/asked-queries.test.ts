@@ -6,7 +6,7 @@ import { nodeNameLengthMax } from '../../../src/core/bounds.ts';
 import type { Command } from '../../../src/core/input.ts';
 import type { QueryFilter } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { alive, tagsOf } from '../../unit/core/scene-messages.ts';
 import { Scene } from '../../unit/core/scene.ts';
 

@@ -3,8 +3,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
 import { chaos, live } from './key-chaos.ts';
 import { KeyCluster, bytesOf, keyOf } from './key-cluster.ts';
 import { Operator, disturbance } from './rotation.ts';

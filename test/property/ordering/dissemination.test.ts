@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, alive } from '../../unit/core/harness.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 
 /** Some rounds of gossip, and less than any suspicion takes. */

@@ -7,8 +7,8 @@ import { missedEvents } from '../../../src/index.ts';
 import type { FolkmootNode } from '../../../src/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/index.ts';
-import { cases } from '../../support/cases.ts';
-import { blockWith } from '../../support/page-lines.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { blockWith } from '../../support/results/page-lines.ts';
 
 const recipe = blockWith('reference/MESSAGING.md', 'keepFresh').replace(/^import .*/, '');
 const keepFresh = compileFunction(`${recipe}; return keepFresh;`, ['missedEvents'])(

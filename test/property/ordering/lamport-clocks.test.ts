@@ -7,7 +7,7 @@ import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
 import { heard } from '../../unit/core/query-messages.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const clocks = ['memberTime', 'eventTime', 'queryTime'] as const;
 type Clock = (typeof clocks)[number];

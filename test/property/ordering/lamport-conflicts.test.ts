@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { getInitialSnapshot, transition } from 'xstate';
 import { memberMachine } from '../../../src/machines/index.ts';
 import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { merge } from './merging.ts';
 
 interface Intent {

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import type { Lives } from './lives.ts';
 import { merge } from './merging.ts';

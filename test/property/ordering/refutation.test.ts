@@ -6,7 +6,7 @@ import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 import type { Pair } from './claims.ts';
 import { merge } from './merging.ts';

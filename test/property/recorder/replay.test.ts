@@ -10,7 +10,7 @@ import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation } from '../../../src/testing/scenarios/operation.ts';
 import { recordedCluster } from '../../unit/recorder/recorded-cluster.ts';
 import type { RecordedCluster } from '../../unit/recorder/recorded-cluster.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
 const node = fc.constantFrom(...nodes);

@@ -4,8 +4,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
 import { stories } from './stories.ts';
 import type { Story } from './stories.ts';
 import { tellStory } from './tell.ts';

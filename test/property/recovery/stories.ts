@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 
-import { waits } from '../../support/waits.ts';
+import { waits } from '../../support/runner/waits.ts';
 
 /** The faults that end a process. `power` and `suspend` take the whole machine off the network. */
 export const endings = ['kill', 'power', 'stop'] as const;

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 
 import { compareInstances } from '../../../src/registry/comparison.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
+import { instanceAt } from '../../support/fakes/fake-registry.ts';
 
 const instance = fc
   .record({

@@ -13,7 +13,7 @@ import type { ServiceRecord } from '../../../src/model/service.ts';
 import { createRegistry, dualRegistry } from '../../../src/registry/index.ts';
 import type { Registration, Registry } from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { FakeServer } from '../../unit/backends/fake-backend.ts';
 import { openOn } from '../../unit/backends/mirror/side-by-side.ts';
 

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { logStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 

@@ -6,9 +6,9 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
-import { expectOverall } from '../../support/counterexample.ts';
-import { waits } from '../../support/waits.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
+import { waits } from '../../support/runner/waits.ts';
 import { actions, names, Stage } from './partition-story.ts';
 
 const step = fc.tuple(

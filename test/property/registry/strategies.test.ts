@@ -9,8 +9,8 @@ import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { byRendezvous, rendezvousHash } from '../../../src/registry/lookup/rendezvous.ts';
 import { inOrder } from '../../../src/registry/lookup/strategies.ts';
 import type { OrderContext } from '../../../src/registry/lookup/strategies.ts';
-import { cases } from '../../support/cases.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { instanceAt } from '../../support/fakes/fake-registry.ts';
 
 function instance(node: string, weight = 1): ServiceInstance {
   const zone = node.length % 2 === 0 ? 'eu' : 'us';

@@ -15,7 +15,7 @@ import { ScriptedBackend, namedMember } from '../../unit/ports/rpc/scripted-back
 import { fromHex, loadVectors, outcome, toHex } from '../../unit/wire/vectors.ts';
 import { bytesFrom, readAgent, readClient } from '../../unit/ports/rpc/transcript.ts';
 import type { Mishap, Transcript } from '../../unit/ports/rpc/transcript.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 /** What recorded clients said, for the well-formed part of what comes. */
 const recorded = [

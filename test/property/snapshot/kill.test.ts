@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/fact.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
 import { SnapshotWriter } from '../../../src/snapshot/snapshot-writer.ts';
-import { replaySnapshot } from '../../support/replay-snapshot.ts';
+import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
 import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
 import type { DiskOperation } from '../../unit/snapshot/memory-disk.ts';
 import {
@@ -25,7 +25,7 @@ import {
   text,
 } from '../../unit/snapshot/world.ts';
 import type { World, WorldOptions } from '../../unit/snapshot/world.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 import { forgedNames, textOf } from './histories.ts';
 

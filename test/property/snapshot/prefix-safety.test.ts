@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { formatLine } from '../../../src/snapshot/snapshot-line.ts';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
-import { replaySnapshot } from '../../support/replay-snapshot.ts';
+import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
 import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
 import {
   at,
@@ -20,7 +20,7 @@ import {
   text,
 } from '../../unit/snapshot/world.ts';
 import type { PlainState } from '../../unit/snapshot/world.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { forgedNames, records, statesOf } from './histories.ts';
 
 const histories = fc.array(records, { maxLength: 40, size: 'max' });

@@ -5,7 +5,7 @@ import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { expect, it } from 'vitest';
 import { coalesceEvents } from '../../../src/streams/coalesce.ts';
 import type { Coalescable } from '../../../src/streams/coalesce-user-events.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 
 const [periodMs, quiescentMs] = [305, 101];
 

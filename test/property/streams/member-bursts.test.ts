@@ -7,7 +7,7 @@ import { sameAddress } from '../../../src/model/address.ts';
 import { coalesceMembers } from '../../../src/streams/coalesce.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { actions, changesOf, isPresent } from './changes.ts';
 import type { Change } from './changes.ts';
 

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { actions, changesOf, isPresent } from './changes.ts';
 import type { Change } from './changes.ts';
 

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 
-import { waits } from '../../support/waits.ts';
+import { waits } from '../../support/runner/waits.ts';
 
 /** The members that things happen to. */
 export const subjects = ['a', 'b'] as const;

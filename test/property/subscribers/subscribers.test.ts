@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { it } from 'vitest';
 
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { stories } from './stories.ts';
 import { tell } from './tell.ts';
 

@@ -8,7 +8,7 @@ import type {
   OwnerHead,
 } from '../../../src/model/catalogue-message.ts';
 import type { CheckOutput, CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
-import { recordOf } from '../../support/service-record.ts';
+import { recordOf } from '../../support/fakes/service-record.ts';
 
 /** Counts around the sizes that msgpack tells apart. */
 const count = fc.oneof(

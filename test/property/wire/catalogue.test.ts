@@ -8,9 +8,9 @@ import { seededRandom } from '../../../src/model/random.ts';
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { catalogueMessage, checkOutput, serviceRecord } from './catalogue-arbitraries.ts';
-import { cpuTimeMs } from '../../support/cpu-time.ts';
+import { cpuTimeMs } from '../../support/machine/cpu-time.ts';
 
 /** An input that takes longer counts as a hang. The limit is generous, because the machine may be busy. */
 const inputMsMax = 500;

@@ -23,7 +23,7 @@ import { target as rpcServer } from '../../fuzz/targets/rpc-server.ts';
 import { target as serf } from '../../fuzz/targets/serf.ts';
 import { target as snapshot } from '../../fuzz/targets/snapshot.ts';
 import { target as stream } from '../../fuzz/targets/stream.ts';
-import { cpuTimeMs } from '../../support/cpu-time.ts';
+import { cpuTimeMs } from '../../support/machine/cpu-time.ts';
 
 const folder = new URL('../../fuzz/corpus/', import.meta.url);
 

@@ -11,8 +11,8 @@ import { Keyring } from '../../../src/wire/keyring.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
-import { cases } from '../../support/cases.ts';
-import { cpuTimeMs } from '../../support/cpu-time.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { cpuTimeMs } from '../../support/machine/cpu-time.ts';
 
 const plain = { keyring: undefined, label: '' };
 const closed = { keyring: new Keyring([new Uint8Array(32).fill(5)]), label: 'blue' };

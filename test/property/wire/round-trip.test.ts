@@ -8,7 +8,7 @@ import { encodeMessage, encodeStreamMessage } from '../../../src/wire/memberlist
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { encodeSerfMessage } from '../../../src/wire/serf-writer.ts';
 import { sealStream, sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import {
   bytes,
   packetMessage,

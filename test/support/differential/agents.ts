@@ -1,12 +1,12 @@
 /** Two Consul agents and two Folkmoot agents of the same names, which keep their data over a restart. */
 
-import { Child } from '../child.ts';
-import { consulPeer } from '../consul-server.ts';
-import { startHttpAgent } from '../http-agent.ts';
-import type { Ports } from '../http-agent.ts';
-import { freePort } from '../ports.ts';
-import { makeFolder, removeFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
+import { Child } from '../processes/child.ts';
+import { consulPeer } from '../servers/consul-server.ts';
+import { startHttpAgent } from '../agents/http-agent.ts';
+import type { Ports } from '../agents/http-agent.ts';
+import { freePort } from '../machine/ports.ts';
+import { makeFolder, removeFolder } from '../machine/temporary-folder.ts';
+import { waitFor } from '../results/wait-for.ts';
 
 const ip = '127.0.0.1';
 

@@ -9,7 +9,7 @@ import { decode } from 'dns-packet';
 import type { Answer } from 'dns-packet';
 
 import { query } from '../../unit/ports/dns/questions.ts';
-import type { Ports } from '../http-agent.ts';
+import type { Ports } from '../agents/http-agent.ts';
 import { renamedPorts } from './sequences.ts';
 
 export interface Answered {

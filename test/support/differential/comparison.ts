@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { waitFor } from '../wait-for.ts';
+import { waitFor } from '../results/wait-for.ts';
 import { agentNames, startConsul, startFolkmoot } from './agents.ts';
 import type { Pair, Restartable, Side } from './agents.ts';
 import { askDns, askHttp, comparable, firstDifference } from './answers.ts';

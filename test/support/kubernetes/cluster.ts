@@ -7,11 +7,11 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { Dialler } from '../dialler.ts';
-import { createNetwork } from '../namespaces.ts';
-import type { NamespaceHost, Network } from '../namespaces.ts';
-import { makeFolder, removeFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
+import { Dialler } from '../machine/dialler.ts';
+import { createNetwork } from '../machine/namespaces.ts';
+import type { NamespaceHost, Network } from '../machine/namespaces.ts';
+import { makeFolder, removeFolder } from '../machine/temporary-folder.ts';
+import { waitFor } from '../results/wait-for.ts';
 import { ControlPlane, namespace } from './control-plane.ts';
 import { inNamespace, Pod } from './pod.ts';
 import type { PodObject } from './pod-object.ts';

@@ -16,8 +16,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-import { Child } from '../child.ts';
-import type { NamespaceHost } from '../namespaces.ts';
+import { Child } from '../processes/child.ts';
+import type { NamespaceHost } from '../machine/namespaces.ts';
 
 const repository = fileURLToPath(new URL('../../..', import.meta.url));
 const workFolder = '/opt/folkmoot';

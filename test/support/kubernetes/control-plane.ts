@@ -12,12 +12,12 @@ import { promisify } from 'node:util';
 
 import type { Dispatcher } from 'undici';
 
-import { Child } from '../child.ts';
-import type { Dialler } from '../dialler.ts';
-import type { NamespaceHost } from '../namespaces.ts';
-import { peerRecords } from '../peer-records.ts';
-import type { PeerRecord } from '../peer-records.ts';
-import { waitFor } from '../wait-for.ts';
+import { Child } from '../processes/child.ts';
+import type { Dialler } from '../machine/dialler.ts';
+import type { NamespaceHost } from '../machine/namespaces.ts';
+import { peerRecords } from '../machine/peer-records.ts';
+import type { PeerRecord } from '../machine/peer-records.ts';
+import { waitFor } from '../results/wait-for.ts';
 
 const needed = [
   'namespaces',

@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { request } from 'undici';
 import type { Dispatcher } from 'undici';
 
-import type { NamespaceHost } from '../namespaces.ts';
-import { waitFor } from '../wait-for.ts';
+import type { NamespaceHost } from '../machine/namespaces.ts';
+import { waitFor } from '../results/wait-for.ts';
 import { Container, entryPointOf } from './container.ts';
 import { apiPort, namespace } from './control-plane.ts';
 import type { ControlPlane } from './control-plane.ts';

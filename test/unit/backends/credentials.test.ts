@@ -4,8 +4,8 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { CredentialSource } from '../../../src/backends/credentials.ts';
 import { Deferred } from '../../../src/model/deferred.ts';
-import { certificates } from '../../support/certificates.ts';
-import { keptWarnings } from '../../support/kept-log.ts';
+import { certificates } from '../../support/tls/certificates.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,6 +1,6 @@
 /** Advances a fake clock in steps, so that a fake server can answer in between. */
 
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import type { FakeClock } from '../registry/fake-clock.ts';
 
 /** Lets time pass until something is so. */

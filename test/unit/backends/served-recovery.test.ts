@@ -11,7 +11,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { openOn } from './mirror/side-by-side.ts';
 import { FakeServer } from './fake-backend.ts';
 

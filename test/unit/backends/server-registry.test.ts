@@ -12,9 +12,9 @@ import { writeTimeoutMs, withdrawalTimeoutMs } from '../../../src/backends/write
 import { Deferred } from '../../../src/model/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
-import { keptWarnings } from '../../support/kept-log.ts';
-import { recordOf } from '../../support/service-record.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { keptWarnings } from '../../support/results/kept-log.ts';
+import { recordOf } from '../../support/fakes/service-record.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeClock } from '../registry/fake-clock.ts';
 import { FakeServer } from './fake-backend.ts';
 import { pass, passUntil } from './pass-time.ts';

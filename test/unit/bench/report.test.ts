@@ -14,7 +14,7 @@ import type { Kind, Scenario } from '../../../bench/harness/scenario.ts';
 import { scenarios } from '../../../bench/scenarios.ts';
 import { median, percentile } from '../../../bench/harness/statistics.ts';
 import { pageTableOf, tableOf } from '../../../bench/harness/table.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
 const environment = 'Folkmoot 1, 2 cores';

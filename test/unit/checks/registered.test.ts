@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 
 import { Registered } from '../../../src/checks/registered.ts';
 import { serviceRecordBytes } from '../../../src/wire/service-record.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
+import { instanceAt } from '../../support/fakes/fake-registry.ts';
 
 it('a check in panic mode gets “(timed out)” in its notes only if the record has room', () => {
   const summary = { name: 'db', status: 'warning', notes: 'Pings.' } as const;

@@ -17,7 +17,7 @@ import {
   withDeadlineOf,
   withoutDeadline,
 } from '../../../src/clients/http/index.ts';
-import { FakeRegistry } from '../../support/fake-registry.ts';
+import { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 
 const header = 'x-envoy-expected-rq-timeout-ms';

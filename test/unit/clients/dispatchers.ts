@@ -9,7 +9,7 @@ import type {
   RegistryDispatcher,
   RegistryDispatcherOptions,
 } from '../../../src/clients/undici/index.ts';
-import type { FakeRegistry } from '../../support/fake-registry.ts';
+import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { testServer } from './servers.ts';
 import type { TestServer } from './servers.ts';
 

@@ -6,9 +6,9 @@ import type { ChannelOptions, ServiceDefinition, ServiceError, status } from '@g
 import { registerResolver, timeLeftMs, withDeadlineOf } from '../../../src/clients/grpc/index.ts';
 import type { ResolverOptions } from '../../../src/clients/grpc/index.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
-import type { FakeRegistry } from '../../support/fake-registry.ts';
-import { freePort } from '../../support/ports.ts';
+import { instanceAt } from '../../support/fakes/fake-registry.ts';
+import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
+import { freePort } from '../../support/machine/ports.ts';
 
 const toBytes = (text: string): Buffer => Buffer.from(text);
 const toText = (bytes: Buffer): string => bytes.toString();

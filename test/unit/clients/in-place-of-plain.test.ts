@@ -19,7 +19,7 @@ import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/ind
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { ChangeSet, WatchOptions } from '../../../src/registry/api.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 import { testCertificate, testKey } from './certificate.ts';
 import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 
 import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import { registryInterceptor } from '../../../src/clients/undici/index.ts';
-import { FakeRegistry } from '../../support/fake-registry.ts';
+import { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 
 const agent = (registry: never, options: object) => new RegistryAgent(registry, options).destroy();
 

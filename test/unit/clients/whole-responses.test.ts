@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { RegistryAgent } from '../../../src/clients/http/index.ts';
-import type { FakeRegistry } from '../../support/fake-registry.ts';
+import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 import { registryOf } from './servers.ts';
 

@@ -10,7 +10,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { lineOf, parseRecords } from '../../../examples/distributed-log/record.ts';
 import type { LogRecord } from '../../../examples/distributed-log/record.ts';
 import { Store } from '../../../examples/distributed-log/store.ts';
-import { folderUntil, makeFolder } from '../../support/temporary-folder.ts';
+import { folderUntil, makeFolder } from '../../support/machine/temporary-folder.ts';
 
 let directory = '';
 beforeEach(() => {

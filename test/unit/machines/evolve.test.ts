@@ -6,7 +6,7 @@ import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/member.ts';
-import { cases } from '../../support/cases.ts';
+import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../../property/machines/walk.ts';
 
 it('the facts of any history give the same states and clocks as actors of both machines', () => {

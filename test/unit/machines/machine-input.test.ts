@@ -12,7 +12,7 @@ import {
   supervisionMachine,
 } from '../../../src/machines/index.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { ManualClock } from '../../support/manual-clock.ts';
+import { ManualClock } from '../../support/fakes/manual-clock.ts';
 
 const snapshotOf = (machine: AnyStateMachine, input: unknown) =>
   createActor(machine, { input }).getSnapshot();

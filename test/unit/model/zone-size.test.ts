@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import { ZoneSize } from '../../../src/model/zone-size.ts';
-import { instanceAt } from '../../support/fake-registry.ts';
+import { instanceAt } from '../../support/fakes/fake-registry.ts';
 
 /** Each letter is an instance: running, failed, or long gone. */
 const zoneOf = (letters: string) =>

@@ -23,7 +23,7 @@ import type {
   RuntimeOptions,
   RuntimeStats,
 } from '../../../src/workers/runtime.ts';
-import { idleStats } from '../../support/fake-engine.ts';
+import { idleStats } from '../../support/fakes/fake-engine.ts';
 
 export class FakeRuntime implements Runtime {
   readonly bound: Address = { ip: '127.0.0.1', port: 4_711 };

@@ -7,7 +7,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registration, Registry } from '../../../src/registry/api.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import type { Disagreement, DualRegistry } from '../../../src/registry/dual-registry.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeServer } from '../backends/fake-backend.ts';
 import { openOn } from '../backends/mirror/side-by-side.ts';
 

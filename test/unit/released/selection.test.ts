@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { changedTests, publicTests } from '../../released/selection.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 
 type Files = Readonly<Record<string, string | undefined>>;
 

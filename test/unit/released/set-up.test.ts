@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { setUpFlagsFor } from '../../support/global-setup.ts';
-import { releases } from '../../support/peer-records.ts';
-import { releaseOf } from '../../support/releases.ts';
+import { setUpFlagsFor } from '../../support/runner/global-setup.ts';
+import { releases } from '../../support/machine/peer-records.ts';
+import { releaseOf } from '../../support/machine/releases.ts';
 
 it.each([
   ['leave', ['--quick', '--releases=']],

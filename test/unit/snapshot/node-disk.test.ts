@@ -18,8 +18,8 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/snapshot-file.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { addresses, at, failed, joined, replayed, replayOptions } from './world.ts';
 
 let folder = '';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { lineBytesMax } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
-import { replaySnapshot } from '../../support/replay-snapshot.ts';
+import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
 import { addresses, plain, replayOptions, replayed } from './world.ts';
 
 describe('a file that a Go agent left', () => {

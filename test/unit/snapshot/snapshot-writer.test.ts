@@ -6,7 +6,7 @@ import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { failedMax } from '../../../src/snapshot/snapshot-fold.ts';
 import { SnapshotWriter, pendingUnitsMax } from '../../../src/snapshot/snapshot-writer.ts';
-import { replaySnapshot } from '../../support/replay-snapshot.ts';
+import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
 import {
   addresses,
   at,

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { replaceFile } from '../../../src/system/replace-file.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 
 it.each(['pipe', 'link'])(
   'replaceFile refuses a named pipe, also through a link: "%s"',

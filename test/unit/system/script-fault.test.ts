@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 
 import { scriptFault } from '../../../src/system/script-fault.ts';
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 
 const folder = folderUntil(afterAll);
 const path = join(folder, 'joined.sh');

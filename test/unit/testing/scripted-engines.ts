@@ -5,7 +5,7 @@ import type { Output } from '../../../src/core/output.ts';
 import type { Fact } from '../../../src/model/fact.ts';
 import type { EngineFactory } from '../../../src/testing/index.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { FakeEngine } from '../../support/fake-engine.ts';
+import { FakeEngine } from '../../support/fakes/fake-engine.ts';
 
 type MadeEngine = FakeEngine & { readonly options: EngineOptions };
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { testFilesIn } from '../../support/test-files.ts';
+import { testFilesIn } from '../../support/runner/test-files.ts';
 
 // The scripts that run before `npm ci` have no types.
 const script = new URL('../../../scripts/guarantees.mjs', import.meta.url);

@@ -18,7 +18,7 @@ import { API, SymbolFlags } from 'typescript/unstable/sync';
 import type { Checker, Symbol as Declared } from 'typescript/unstable/sync';
 import { afterAll, expect, it } from 'vitest';
 
-import { folderUntil } from '../../support/temporary-folder.ts';
+import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { root, typeScriptFiles } from './tree.ts';
 
 const folder = folderUntil(afterAll);

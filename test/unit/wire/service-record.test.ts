@@ -6,7 +6,7 @@ import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-
 import { limits } from '../../../src/wire/limits.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { fromHex, toHex } from './vectors.ts';
-import { recordOf } from '../../support/service-record.ts';
+import { recordOf } from '../../support/fakes/service-record.ts';
 
 const record = recordOf('api', {
   id: 'api-1',

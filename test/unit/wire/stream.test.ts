@@ -10,7 +10,7 @@ import { messageTypes } from '../../../src/wire/message-types.ts';
 import type { Security } from '../../../src/wire/security.ts';
 import { sealStream, sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
 import type { StreamRead } from '../../../src/wire/stream.ts';
-import { cpuTimeMs } from '../../support/cpu-time.ts';
+import { cpuTimeMs } from '../../support/machine/cpu-time.ts';
 import { memberlistMessage, nodeEntry } from './go-values.ts';
 import { dialectsOf, fromHex, loadVectors, toHex } from './vectors.ts';
 import type { GoStruct } from './vectors.ts';

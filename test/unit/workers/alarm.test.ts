@@ -6,7 +6,7 @@
 import { expect, it, vi } from 'vitest';
 
 import { Alarm } from '../../../src/workers/alarm.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 const pauseMs = 3_000;
 

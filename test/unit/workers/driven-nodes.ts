@@ -10,9 +10,9 @@ import { Keyring } from '../../../src/wire/keyring.ts';
 import type { Security } from '../../../src/wire/security.ts';
 import { Driver } from '../../../src/workers/driver.ts';
 import type { DriverListener } from '../../../src/workers/driver.ts';
-import { memoryNetwork } from '../../support/memory-transport.ts';
+import { memoryNetwork } from '../../support/fakes/memory-transport.ts';
 import type { Transport } from '../../../src/workers/network/transport.ts';
-import { FakeEngine } from '../../support/fake-engine.ts';
+import { FakeEngine } from '../../support/fakes/fake-engine.ts';
 
 export const plain: Security = { keyring: undefined, label: '' };
 export const secret = (key: number): Security => ({

@@ -12,9 +12,9 @@ import { exchangesMax } from '../../../src/workers/network/dialler.ts';
 import { sealed } from '../../../src/workers/network/sealed.ts';
 import { streamsMax } from '../../../src/workers/network/stream-server.ts';
 import type { ConnectionListener } from '../../../src/workers/network/transport.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { blockFor } from '../../integration/support/busy.ts';
-import { FakeEngine } from '../../support/fake-engine.ts';
+import { FakeEngine } from '../../support/fakes/fake-engine.ts';
 import { drivenNodes, exchange, perform, ping, plain, secret } from './driven-nodes.ts';
 
 describe('the driver', () => {

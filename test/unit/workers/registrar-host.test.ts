@@ -7,7 +7,7 @@ import type { Command } from '../../../src/core/input.ts';
 import type { Note } from '../../../src/core/output.ts';
 import { RegistrarHost } from '../../../src/workers/registrar-host.ts';
 import type { CreateRegistrar } from '../../../src/workers/registrar-host.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeRegistrar } from './fake-registrar.ts';
 
 const outputsOf = (id: string): RegistrarRequest => ({ kind: 'outputs', id });

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { sealStream } from '../../../src/wire/stream.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 import { drivenNodes, exchange, perform, ping, plain, secret } from './driven-nodes.ts';
 import type { Node } from './driven-nodes.ts';
 

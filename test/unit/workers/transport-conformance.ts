@@ -10,7 +10,7 @@ import type {
   ConnectionListener,
   Transport,
 } from '../../../src/workers/network/transport.ts';
-import { waitFor } from '../../support/wait-for.ts';
+import { waitFor } from '../../support/results/wait-for.ts';
 
 export interface TransportSubject {
   /** A transport on a network that all of one test share. */

@@ -5,7 +5,7 @@ import { from, NEVER, of, Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import type { BackendAnswer } from '../../../../src/ports/rpc/backend.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { namedMember } from '../../ports/rpc/scripted-backend.ts';
 import type { Cli } from './cli.ts';
 import { openCli } from './cli.ts';

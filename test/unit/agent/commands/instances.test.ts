@@ -6,8 +6,8 @@ import { Deferred } from '../../../../src/model/deferred.ts';
 import type { CheckOutput } from '../../../../src/model/service.ts';
 import type { OutputsAnswer } from '../../../../src/model/status-history.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { openCli } from './cli.ts';
 
 const critical = { status: 'critical', checks: [{ name: 'http', status: 'critical' }] } as const;

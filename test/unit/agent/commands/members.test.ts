@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-import { waitFor } from '../../../support/wait-for.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { namedMember } from '../../ports/rpc/scripted-backend.ts';
 import type { Cli } from './cli.ts';
 import { openCli } from './cli.ts';

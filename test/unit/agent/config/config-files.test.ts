@@ -12,7 +12,7 @@ import {
   overlookedFiles,
   readConfigFiles,
 } from '../../../../src/agent/config/config-files.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 let folder = '';
 

@@ -10,7 +10,7 @@ import { expect, it } from 'vitest';
 import { notifyReady } from '../../../../src/agent/daemon/notify-ready.ts';
 import { Deferred } from '../../../../src/model/deferred.ts';
 import { silentLogger } from '../../../../src/node/logger.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { temporaryFolder } from '../../../support/machine/temporary-folder.ts';
 import { FakeNode } from '../../registry/fake-node.ts';
 
 it('an agent keeps nothing of its looks at its readiness', async () => {

@@ -20,7 +20,7 @@ import {
   RegistrationsFile,
   registrationsFileBytesMax,
 } from '../../../../src/agent/daemon/registrations-file.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 /** As release 0.3.0 writes it. */
 const version1 =

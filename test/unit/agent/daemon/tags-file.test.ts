@@ -11,7 +11,7 @@ import {
   saveTagsFile,
   tagsFileBytesMax,
 } from '../../../../src/agent/daemon/tags-file.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 let folder = '';
 let path = '';

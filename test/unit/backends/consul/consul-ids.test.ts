@@ -11,7 +11,7 @@ import {
   idIn,
   serviceId,
 } from '../../../../src/backends/consul/consul-ids.ts';
-import { recordOf } from '../../../support/service-record.ts';
+import { recordOf } from '../../../support/fakes/service-record.ts';
 
 const part = fc.constantFrom('/', '.', '..', 'a', '~', '~002f', '~escaped', '%2F', '\u00A0', '🙂');
 const name = fc.string({ unit: part, minLength: 1, maxLength: 6 });

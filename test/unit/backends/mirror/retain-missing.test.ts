@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { retainMissing } from '../../../../src/backends/mirror/retain-missing.ts';
 import type { InstancesAnswer } from '../../../../src/ports/rpc/extensions/registry-commands.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();

@@ -6,7 +6,7 @@ import { afterEach, assert, beforeEach, describe, expect, it } from 'vitest';
 import { runMirror } from '../../../../src/backends/mirror/run-mirror.ts';
 import type { MirrorState } from '../../../../src/backends/mirror/run-mirror.ts';
 import type { Registry, ServiceInstance } from '../../../../src/registry/api.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { FakeServer } from '../fake-backend.ts';
 import { openOn, sideOn } from './side-by-side.ts';
 

@@ -9,8 +9,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { ServerUrl } from '../../../../src/backends/mirror/server-url.ts';
 import type { Variables } from '../../../../src/backends/mirror/server-url.ts';
 import { servers } from '../../../../src/backends/mirror/servers.ts';
-import { keptWarnings } from '../../../support/kept-log.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { keptWarnings } from '../../../support/results/kept-log.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 function parse(text: string, environment: Variables): ServerUrl {
   return new ServerUrl(text, servers[text.replace(/[:?].*/s, '')]!, environment);

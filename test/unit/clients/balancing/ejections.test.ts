@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Ejections } from '../../../../src/clients/balancing/ejections.ts';
 import { InstanceRecords } from '../../../../src/clients/balancing/instance-records.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 const at = (port: number, address = '::1') => instanceAt({ address, port });
 

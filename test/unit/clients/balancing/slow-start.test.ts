@@ -6,7 +6,7 @@ import { Router } from '../../../../src/clients/routing/router.ts';
 import type { Upstream } from '../../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import { seededRandom } from '../../../../src/model/random.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 const host = 'log.service.folkmoot';
 const [one, two, three, four] = [1, 2, 3, 4].map((port) => instanceAt({ port })) as [

@@ -7,7 +7,7 @@ import type { Upstream } from '../../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import type { ZonePreferenceOptions } from '../../../../src/clients/balancing/zone-preference.ts';
 import { seededRandom } from '../../../../src/model/random.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 const host = 'log.service.folkmoot';
 

@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { clientOf, closeAll, outcome, say, start } from '../grpc-echo.ts';
 
 afterEach(closeAll);

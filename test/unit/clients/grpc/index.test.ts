@@ -12,8 +12,8 @@ import {
   withDeadline,
 } from '../../../../src/clients/grpc/index.ts';
 import type { ResolverOptions } from '../../../../src/clients/grpc/index.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { closeAll, clientOf, namesSaid, outcome, say, start } from '../grpc-echo.ts';
 
 afterEach(closeAll);

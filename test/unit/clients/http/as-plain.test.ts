@@ -21,8 +21,8 @@ import {
   withDeadline,
 } from '../../../../src/clients/http/index.ts';
 import type { RegistryHttpsAgentOptions } from '../../../../src/clients/http/index.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 import { closeAfterTest, start, url } from '../dispatchers.ts';
 import { deadInstance, registryOf, served } from '../servers.ts';

@@ -11,8 +11,8 @@ import { afterEach, describe, expect, it } from 'vitest';
 
 import { RegistryAgent, RegistryHttpsAgent } from '../../../../src/clients/http/index.ts';
 import type { RegistryAgentOptions } from '../../../../src/clients/http/index.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 import { deadInstance, served, testServer } from '../servers.ts';
 import type { TestServer } from '../servers.ts';

@@ -10,8 +10,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { MachineWatch } from '../../../../src/clients/liveness/machine-watch.ts';
 import { probeMachine } from '../../../../src/system/machine-probe.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
-import { freePort } from '../../../support/ports.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { freePort } from '../../../support/machine/ports.ts';
 
 const ip = '127.0.0.1';
 const replying = (reply: string) => (socket: Socket) => socket.on('data', () => socket.end(reply));

@@ -10,9 +10,9 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { InFlight } from '../../../../src/clients/liveness/in-flight.ts';
 import { SilenceWatch } from '../../../../src/clients/liveness/silence-watch.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
-import { freePort } from '../../../support/ports.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { freePort } from '../../../support/machine/ports.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 
 const instance = instanceAt({ port: 1, node: 'a' });
 const failed = { ...instance, nodeStatus: 'failed' } as const;

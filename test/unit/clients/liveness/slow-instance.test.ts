@@ -14,8 +14,8 @@ import { describe, expect, it } from 'vitest';
 import { RegistryAgent } from '../../../../src/clients/http/index.ts';
 import { connect, createSocket } from '../../../../src/clients/net/index.ts';
 import { registryDispatcher } from '../../../../src/clients/undici/index.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
-import { slowAcceptor } from '../../../support/slow-acceptor.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { slowAcceptor } from '../../../support/network/slow-acceptor.ts';
 import { deadInstance, testServer } from '../servers.ts';
 
 const url = 'http://log.service.folkmoot/';

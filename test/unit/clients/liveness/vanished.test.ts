@@ -17,8 +17,8 @@ import { RegistryAgent, RegistryHttpsAgent } from '../../../../src/clients/http/
 import type { RegistryAgentOptions } from '../../../../src/clients/http/index.ts';
 import type { RegistryDispatcherOptions } from '../../../../src/clients/undici/index.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 import { closeAfterTest, dispatcherOf, get, start, url } from '../dispatchers.ts';
 import { clientOf, closeAll, namesSaid, say, start as startGrpc } from '../grpc-echo.ts';

@@ -15,12 +15,12 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { connect, createSocket } from '../../../../src/clients/net/index.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { certificates } from '../../../support/certificates.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
-import { freePort } from '../../../support/ports.ts';
-import { slowAcceptor } from '../../../support/slow-acceptor.ts';
-import { hasProc } from '../../../support/host.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { certificates } from '../../../support/tls/certificates.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { freePort } from '../../../support/machine/ports.ts';
+import { slowAcceptor } from '../../../support/network/slow-acceptor.ts';
+import { hasProc } from '../../../support/machine/host.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 
 const ip = '127.0.0.1';
 

@@ -8,9 +8,9 @@ import { OutlierDetector } from '../../../../src/clients/outliers/outlier-detect
 import { parseOutlierDetection } from '../../../../src/clients/outliers/outlier-options.ts';
 import type { OutlierDetectionOptions } from '../../../../src/clients/outliers/outlier-options.ts';
 import type { Measurement } from '../../../../src/clients/balancing/measurement.ts';
-import { simulateClient } from '../../../support/client-simulation.ts';
-import type { Answer, Outcome } from '../../../support/client-simulation.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
+import { simulateClient } from '../../../support/simulation/client-simulation.ts';
+import type { Answer, Outcome } from '../../../support/simulation/client-simulation.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 /** Five minutes of 100 requests a second; the first instance is ill throughout. */
 function fiveMinutes(

@@ -9,8 +9,8 @@ import { describe, expect, it } from 'vitest';
 
 import { hedgedGet, RegistryAgent } from '../../../../src/clients/http/index.ts';
 import type { ClientOptions, HedgingOptions } from '../../../../src/clients/http/index.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { closeAfterTest, dispatcherOf, start, url } from '../dispatchers.ts';
 import type { TestServer } from '../servers.ts';
 

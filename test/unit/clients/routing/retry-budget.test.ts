@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import type { RetryBudget } from '../../../../src/clients/routing/retry-budget.ts';
 import { Router } from '../../../../src/clients/routing/router.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 /** How many of 100 retries are allowed now. */
 function allowed(budget: RetryBudget): number {

@@ -6,7 +6,7 @@ import { Router } from '../../../../src/clients/routing/router.ts';
 import type { Upstream } from '../../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../../src/clients/client-options.ts';
-import { FakeRegistry, instanceAt } from '../../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { FakeNode } from '../../registry/fake-node.ts';
 
 const host = 'log.service.folkmoot';

@@ -18,8 +18,8 @@ import type { Dispatcher } from 'undici';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { registryInterceptor } from '../../../../src/clients/undici/index.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 import { closeAfterTest, dispatcherOf, get, start, url } from '../dispatchers.ts';
 import { deadInstance, registryOf, served } from '../servers.ts';

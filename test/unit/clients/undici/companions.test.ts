@@ -9,7 +9,7 @@ import { fetch as undiciFetch, interceptors, request, RetryAgent, upgrade } from
 import type { Dispatcher } from 'undici';
 import { beforeEach, describe, expect, it } from 'vitest';
 
-import { FakeRegistry } from '../../../support/fake-registry.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { dispatcherOf, start, url } from '../dispatchers.ts';
 import type { TestServer } from '../servers.ts';
 

@@ -18,8 +18,8 @@ import { registryDispatcher, registryInterceptor } from '../../../../src/clients
 import { closeAfterTest, causeOf, dispatcherOf, get, start, url } from '../dispatchers.ts';
 import { testCertificate, testKey } from '../certificate.ts';
 import { deadInstance, served } from '../servers.ts';
-import { FakeRegistry } from '../../../support/fake-registry.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 
 it('a request to another host reaches `others` without the option `dispatcher`, which undici 8 refuses', async () => {
   const { instance } = await start('other');

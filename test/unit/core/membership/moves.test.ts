@@ -8,7 +8,7 @@ import {
   deadMessageDelayMs,
   massMoveNames,
 } from '../../../../src/core/membership/name-contests.ts';
-import { cases } from '../../../support/cases.ts';
+import { cases } from '../../../support/runner/cases.ts';
 import { addressOf, alive, crowd, entryOf, stateOf, tagsOf } from '../scene-messages.ts';
 import type { Claim } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { EventCopies, sendersMax } from '../../../../src/core/messaging/event-copies.ts';
 import { LamportWindow, windowBytesMax } from '../../../../src/core/messaging/lamport-window.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { cases } from '../../../support/cases.ts';
+import { cases } from '../../../support/runner/cases.ts';
 import { addressOf, eventAt } from '../scene-messages.ts';
 
 interface Item {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { JoinTarget } from '../../../../src/core/input.ts';
 import { runJoin } from '../../../../src/node/joining/run-join.ts';
 import type { NodeParts } from '../../../../src/node/node-parts.ts';
-import { keptWarnings } from '../../../support/kept-log.ts';
+import { keptWarnings } from '../../../support/results/kept-log.ts';
 
 /** Joins a host name with `count` addresses, through an engine that dials nothing. Returns the error or the warnings. */
 function join(count: number, { ownIp = '127.0.0.1', isUp = false } = {}): Promise<string> {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { SeedRecord } from '../../../../src/node/seeding/seed-record.ts';
-import { keptWarnings } from '../../../support/kept-log.ts';
+import { keptWarnings } from '../../../support/results/kept-log.ts';
 
 it.each([
   ['once if its error stays the same', ['a', 'a', 'a', 'a'], ['a']],

@@ -11,7 +11,7 @@ import { ResponseWriter } from '../../../../src/ports/dns/response-writer.ts';
 import { writeResponse } from '../../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../../src/ports/dns/zone.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { query } from './questions.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -3,7 +3,7 @@ import { Journal } from '../../../../src/journal/journal.ts';
 import { Picture } from '../../../../src/ports/ui/picture.ts';
 import type { PictureSources } from '../../../../src/ports/ui/picture.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { instanceAt } from '../../../support/fake-registry.ts';
+import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });

@@ -10,7 +10,7 @@ import type { Registry } from '../../../../src/registry/api.ts';
 import { compareInstances } from '../../../../src/registry/comparison.ts';
 import { defineService } from '../../../../src/registry/define-service.ts';
 import { byRendezvous } from '../../../../src/registry/lookup/rendezvous.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { FakeServer } from '../../backends/fake-backend.ts';
 import { FakeNode } from '../fake-node.ts';
 

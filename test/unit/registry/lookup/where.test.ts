@@ -18,7 +18,7 @@ import { dualRegistry } from '../../../../src/registry/dual-registry.ts';
 import { strategies } from '../../../../src/model/strategies.ts';
 import type { ServiceRecord } from '../../../../src/model/service.ts';
 import type { StandardSchema } from '../../../../src/node/messaging/payload-codec.ts';
-import { keptWarnings } from '../../../support/kept-log.ts';
+import { keptWarnings } from '../../../support/results/kept-log.ts';
 import { FakeNode, turn } from '../fake-node.ts';
 
 const isNew = ({ meta }: ServiceInstance) => meta['version']!.startsWith('2');

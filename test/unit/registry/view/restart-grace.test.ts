@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Cause } from '../../../../src/model/fact.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
-import { recordOf } from '../../../support/service-record.ts';
+import { recordOf } from '../../../support/fakes/service-record.ts';
 import { FakeNode } from '../fake-node.ts';
 
 const gone: Cause = { kind: 'process-gone', witnesses: ['self'], checkedForMs: 150 };

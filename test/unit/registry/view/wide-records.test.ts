@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeRecordId, nodeRecordService } from '../../../../src/model/service.ts';
 import type { ServiceRegistry } from '../../../../src/registry/service-registry.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
-import { recordOf } from '../../../support/service-record.ts';
+import { recordOf } from '../../../support/fakes/service-record.ts';
 import { FakeNode } from '../fake-node.ts';
 
 async function opened() {

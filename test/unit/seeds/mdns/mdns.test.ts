@@ -10,7 +10,7 @@ import { mdnsMessageBytesMax, readMessage } from '../../../../src/seeds/mdns/mdn
 import { serviceName } from '../../../../src/seeds/mdns/mdns-names.ts';
 import { ServiceFinder } from '../../../../src/seeds/mdns/service-finder.ts';
 import { formatAddress } from '../../../../src/model/address.ts';
-import { cpuTimeMs } from '../../../support/cpu-time.ts';
+import { cpuTimeMs } from '../../../support/machine/cpu-time.ts';
 
 const service = serviceName('x');
 const finder = (namesMax = 10): ServiceFinder => new ServiceFinder(service, namesMax);

@@ -8,7 +8,7 @@ import type {
 import type { Member } from '../../../../src/model/member.ts';
 import { CatalogueChecker } from '../../../../src/testing/invariants/catalogue-checker.ts';
 import { CatalogueHistory } from '../../../../src/testing/invariants/catalogue-history.ts';
-import { FakeEngine } from '../../../support/fake-engine.ts';
+import { FakeEngine } from '../../../support/fakes/fake-engine.ts';
 import { joined } from '../scripted-engines.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

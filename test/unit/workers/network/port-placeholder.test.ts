@@ -2,8 +2,8 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { memoryNetwork } from '../../../support/memory-transport.ts';
-import type { MemoryNetwork } from '../../../support/memory-transport.ts';
+import { memoryNetwork } from '../../../support/fakes/memory-transport.ts';
+import type { MemoryNetwork } from '../../../support/fakes/memory-transport.ts';
 import { PortPlaceholder } from '../../../../src/workers/network/port-placeholder.ts';
 import type { ConnectionFailure } from '../../../../src/workers/network/transport.ts';
 

@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../../src/model/error.ts';
-import { memoryNetwork } from '../../../support/memory-transport.ts';
+import { memoryNetwork } from '../../../support/fakes/memory-transport.ts';
 import type { ConnectionFailure } from '../../../../src/workers/network/transport.ts';
 import { UdpTcpTransport } from '../../../../src/workers/network/udp-tcp-transport.ts';
-import { waitFor } from '../../../support/wait-for.ts';
+import { waitFor } from '../../../support/results/wait-for.ts';
 import { describeTransport } from '../transport-conformance.ts';
 
 const deaf = { packet: () => undefined, accepted: () => undefined };

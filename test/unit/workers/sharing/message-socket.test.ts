@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { MessageSocket } from '../../../../src/workers/sharing/message-socket.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 it('a process gets the last messages of a peer that has ended, even if it writes before it reads', async () => {
   const folder = folderUntil(onTestFinished);

@@ -23,7 +23,7 @@ import {
   saveKeyringFile,
 } from '../../../../src/workers/storage/keyring-file.ts';
 import { KeyringWriter } from '../../../../src/workers/storage/keyring-writer.ts';
-import { folderUntil } from '../../../support/temporary-folder.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 const vector = new URL('../../../vectors/keyring/after-install-use-remove.json', import.meta.url);
 

@@ -11,8 +11,8 @@ import type { RpcClientOptions } from '../../../../../src/ports/rpc/client/rpc-o
 import { rpcLimits } from '../../../../../src/ports/rpc/limits.ts';
 import { encodeHeader, encodeValues, valueOf } from '../../../../../src/ports/rpc/messages.ts';
 import { commands, queryRecord, userEventRecord } from '../../../../../src/ports/rpc/protocol.ts';
-import { freePort } from '../../../../support/ports.ts';
-import { waitFor } from '../../../../support/wait-for.ts';
+import { freePort } from '../../../../support/machine/ports.ts';
+import { waitFor } from '../../../../support/results/wait-for.ts';
 import { FakeAgent } from '../fake-agent.ts';
 import { readClient } from '../transcript.ts';
 import type { Asked } from '../transcript.ts';

@@ -15,7 +15,7 @@ import type {
 import { connectRpc } from '../../../../../src/ports/rpc/client/rpc-client.ts';
 import type { RpcClient } from '../../../../../src/ports/rpc/client/rpc-client.ts';
 import type { LogLevel } from '../../../../../src/ports/rpc/log-level.ts';
-import { waitFor } from '../../../../support/wait-for.ts';
+import { waitFor } from '../../../../support/results/wait-for.ts';
 import { fromHex, loadVectors, toHex } from '../../../wire/vectors.ts';
 import { FakeAgent } from '../fake-agent.ts';
 import { bytesFrom, readAgent, readClient } from '../transcript.ts';

@@ -17,7 +17,7 @@ import type { RpcExtensions } from '../../../../../src/ports/rpc/server/extensio
 import { BufferBudget } from '../../../../../src/ports/rpc/server/buffer-budget.ts';
 import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { StatsCache } from '../../../../../src/ports/rpc/server/stats-cache.ts';
-import { waitFor } from '../../../../support/wait-for.ts';
+import { waitFor } from '../../../../support/results/wait-for.ts';
 import { namedMember, ScriptedBackend } from '../scripted-backend.ts';
 
 class FakeSocket extends Duplex {

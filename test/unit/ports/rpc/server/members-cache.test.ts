@@ -11,7 +11,7 @@ import { commands } from '../../../../../src/ports/rpc/protocol.ts';
 import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.ts';
 import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../../../src/streams/member-view.ts';
-import { cases } from '../../../../support/cases.ts';
+import { cases } from '../../../../support/runner/cases.ts';
 import { Walk, histories } from '../../../../property/machines/walk.ts';
 import { ScriptedBackend } from '../scripted-backend.ts';
 

@@ -15,7 +15,7 @@ import {
 import type { CommandName, RequestOf } from '../../../../../src/ports/rpc/protocol.ts';
 import type { AgentEvent } from '../../../../../src/ports/rpc/backend.ts';
 import { rpcLimits } from '../../../../../src/ports/rpc/limits.ts';
-import { waitFor } from '../../../../support/wait-for.ts';
+import { waitFor } from '../../../../support/results/wait-for.ts';
 import { Conversation } from '../conversation.ts';
 import type { ConversationOptions } from '../conversation.ts';
 import { ScriptedBackend, namedMember } from '../scripted-backend.ts';

@@ -1,0 +1,10 @@
+// Opens connections in its own network namespace, and hands them to its parent.
+import { connect } from 'node:net';
+import { takeOrders } from '../processes/take-orders.mjs';
+
+takeOrders({
+  dial: (host, port) =>
+    new Promise((resolve, reject) => {
+      const socket = connect({ host, port }, () => resolve(socket)).on('error', reject);
+    }),
+});

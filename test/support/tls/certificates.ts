@@ -1,0 +1,13 @@
+/** The certificates of `test/support/tls`: a CA, and a server and a client that it signed. */
+
+import { readFileSync } from 'node:fs';
+
+function pem(name: string): string {
+  return readFileSync(new URL(`${name}.pem`, import.meta.url), 'utf8');
+}
+
+export const certificates = {
+  ca: pem('ca'),
+  server: { cert: pem('server'), key: pem('server-key') },
+  client: { cert: pem('client'), key: pem('client-key') },
+};
