@@ -24,6 +24,11 @@ export class ReplacedProperties {
     Object.defineProperty(target, key, { value, writable: true, configurable, enumerable });
   }
 
+  /** Replaces a method with what `wrapper` makes of it. */
+  wrap(target: object, key: string, wrapper: (before: never) => unknown): void {
+    this.replace(target, key, wrapper(Reflect.get(target, key) as never));
+  }
+
   /** Replaces a property with a getter. Use this when different simulated processes must see different values. */
   replaceGetter(target: object, key: string, get: () => unknown): void {
     const { enumerable } = this.#note(target, key, get);

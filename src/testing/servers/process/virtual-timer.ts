@@ -26,6 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #setup: TimerSetup;
   readonly #id = ++lastId;
   #isOpen = true;
+  #hasRung = false;
   #isReferenced = true;
   /** A counter that increases whenever the timer is scheduled. `ring` uses the counter to detect outdated calls. */
   arming = 0;
@@ -35,8 +36,14 @@ export class VirtualTimer implements Disposable {
     this.#setup = setup;
   }
 
+  /** Node.js has no public way to tell whether a timer is still due, so programs read this field. */
+  get _destroyed(): boolean {
+    return !this.#isOpen || this.#hasRung;
+  }
+
   ring(arming: number): void {
     if (!this.#isOpen || arming !== this.arming) return;
+    this.#hasRung = true;
     if (this.#setup.isRepeated) this.refresh();
     else byNumber.delete(this.#id);
     this.#call();
@@ -44,6 +51,7 @@ export class VirtualTimer implements Disposable {
 
   refresh(): this {
     this.arming += 1;
+    this.#hasRung = false;
     if (this.#isOpen) this.#setup.arm(this, this.#setup.ms);
     return this;
   }

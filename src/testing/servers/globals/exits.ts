@@ -1,0 +1,102 @@
+/**
+ * A server's `process.exit` ends that server, and not the test's process, whose code 0 `node --test` would take for a
+ * pass. A server can run long after the last wait, so these guards stay in place. They leave all other code alone.
+ */
+
+import { realProcess } from '../../../system/built-ins/modules.ts';
+import { isUnderRunner } from './error-listeners.ts';
+import { isMock } from './is-mock.ts';
+import { handledError } from './uncaught-errors.ts';
+import { microtasksDone } from '../process/microtasks-done.ts';
+import { ProcessExit } from '../process/process-exit.ts';
+import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
+import type { VirtualProcess } from '../process/virtual-process.ts';
+
+type Exit = (...args: unknown[]) => never;
+
+/** Matches the `process.exit` of Node.js, a bound copy, and those of Jest and Vitest. Any other may be a test's stub. */
+const usualExit = /reallyExit|\[native code\]|ErrorWithStack|process\.exit unexpectedly called/;
+
+/** The key of the function that a guard wraps. Another copy of Folkmoot may have made that guard. */
+const wrapped = Symbol.for('folkmoot.wrappedExit');
+
+const endingSignals = new Set<unknown>(['SIGINT', 'SIGTERM', 'SIGHUP']);
+
+let guard: Exit | undefined;
+let waits = 0;
+/** A real signal, such as that of Ctrl+C, is meant for the test's process, so a server must then be able to end that. */
+let isSignalled = false;
+
+/** Call this before simulated code runs. The test may have removed a stub or a listener since the last call. */
+export function guardExits(): void {
+  if (!process.listeners('exit').includes(beforeRealExit)) {
+    process.prependListener('exit', beforeRealExit);
+  }
+  const present = Reflect.get(process, 'exit') as Exit;
+  if (present === guard || isMock(present)) return;
+  const before = (Reflect.get(present, wrapped) ?? present) as Exit;
+  if (!usualExit.test(String(before))) return;
+  guard = Object.assign(virtualExit(before), { [wrapped]: before });
+  process.exit = guard;
+}
+
+/** Notes that the test waits for a cluster. Call the result when that wait ends. */
+export function noteWait(): () => void {
+  waits += 1;
+  return () => void (waits -= 1);
+}
+
+/** Takes an event of `process`. Node.js passes a number with a real signal. */
+export function noteSignal(event: unknown, number: unknown): void {
+  if (endingSignals.has(event) && typeof number === 'number') isSignalled = true;
+}
+
+/** Catches the exits with code 0 that have bypassed the guard, such as that of a module which has stored the function. */
+export function beforeRealExit(): void {
+  if (Number(realProcess.exitCode ?? 0) !== 0) return;
+  const caller = currentProcess();
+  if (caller !== undefined && !isSignalled) {
+    // Node.js has already changed both. With `_exiting`, it would run no further callback of `nextTick`.
+    Object.assign(realProcess, { _exiting: false, exitCode: caller.exitCodeAtStart });
+    end(caller, 0);
+  }
+  if (waits === 0 || !isUnderRunner()) return;
+  console.error(
+    "folkmoot: process.exit(0) has ended the test while it waited for a simulated cluster. To end only one server, call that server's code with cluster.call.",
+  );
+  realProcess.exitCode = 1;
+}
+
+function virtualExit(before: Exit): Exit {
+  return function exit(this: unknown, ...args) {
+    const caller = currentProcess();
+    if (caller === undefined || isSignalled) return before.apply(this, args);
+    // An earlier code is that of the test runner, or of another run.
+    const setCode = process.exitCode === caller.exitCodeAtStart ? undefined : process.exitCode;
+    return end(caller, Number(args[0] ?? setCode ?? 0));
+  };
+}
+
+/** Throws, because the code after the call must not run. */
+function end(caller: VirtualProcess, code: number): never {
+  const exit = new ProcessExit(code);
+  // A `catch` around the first call often exits again, with another code.
+  if (caller.isOver) throw exit;
+  // This keeps the globals replaced until the error has been caught or dropped.
+  caller.world.running();
+  const handled = handledError(caller);
+  if (handled !== undefined) failRun(caller, handled.error);
+  else if (code !== 0) failRun(caller, new Error(`it called process.exit(${code})`));
+  caller.exit();
+  throw exit;
+}
+
+/** Only a wait of the test can report a failure. If none begins in this turn, the test runner gets the error. */
+function failRun({ world }: VirtualProcess, error: unknown): void {
+  if (world.isAwaited()) return world.crashed(error);
+  const report = (): void => {
+    if (!world.isAwaited()) throw error;
+    world.crashed(error);
+  };
+  outsideProcesses(() => void microtasksDone().then(report));
+}

@@ -1,0 +1,61 @@
+/** Sends each event of the one real `process` to the simulated process that it concerns, or to the test. */
+
+import { realProcess } from '../../../system/built-ins/modules.ts';
+import { hasServersListener, isFatalEvent, noteListener } from './error-listeners.ts';
+import type { ErrorListener } from './error-listeners.ts';
+import { beforeRealExit, noteSignal } from './exits.ts';
+import type { ReplacedProperties } from './replaced-properties.ts';
+import { handleUncaught } from './uncaught-errors.ts';
+import { microtasksDone } from '../process/microtasks-done.ts';
+import { ProcessExit } from '../process/process-exit.ts';
+import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
+
+type Method = (...args: unknown[]) => unknown;
+
+export function replaceProcessEvents(globals: ReplacedProperties): void {
+  // `once` and `prependOnceListener` call these.
+  for (const key of ['on', 'addListener', 'prependListener']) {
+    globals.wrap(process, key, virtualAddListener);
+  }
+  // A further listener would not do, because the test runner's own one would end the test first.
+  globals.wrap(realProcess, 'emit', virtualEmit);
+}
+
+function virtualAddListener(before: Method): Method {
+  return function addListener(this: unknown, ...args) {
+    const result = before.apply(this, args);
+    const [event, listener] = args;
+    const adder = currentProcess();
+    if (adder !== undefined && (isFatalEvent(event) || event === 'warning')) {
+      noteListener(adder, listener as ErrorListener);
+    }
+    return result;
+  };
+}
+
+function virtualEmit(before: Method): Method {
+  return function emit(this: unknown, ...args) {
+    const [event, error, detail] = args;
+    const emitAsBefore = (): unknown => before.apply(this, args);
+    noteSignal(event, detail);
+    // Under Jest, the listener is on a copy of `process`, which never gets this event.
+    if (event === 'exit') beforeRealExit();
+    // Node.js 20 loses the context of an exception in `queueMicrotask`.
+    if (isFatalEvent(event) && error instanceof ProcessExit) return true;
+    const source = currentProcess();
+    if (source === undefined) return emitAsBefore();
+    if (event === 'warning' && !hasServersListener(event)) return outsideProcesses(emitAsBefore);
+    if (event === 'uncaughtExceptionMonitor') {
+      // An error interrupts the `nextTick` queue. Node.js resumes it with `setImmediate`, but gets the simulated one.
+      outsideProcesses(() => void microtasksDone()); // Never rejects.
+    }
+    if (!isFatalEvent(event)) return emitAsBefore();
+    // A real process would not have run the `catch` and `finally` blocks around its exit.
+    if (source.hasExited) return true;
+    // Only a wait of the test can report the error, and there may be no further one.
+    if (!source.world.isAwaited()) return emitAsBefore();
+    // A real process that has been killed would not have run this code.
+    if (!source.isOver) handleUncaught(source, event, error, detail);
+    return true;
+  };
+}
