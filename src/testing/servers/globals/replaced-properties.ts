@@ -25,8 +25,14 @@ export class ReplacedProperties {
   }
 
   /** Replaces a method with what `wrapper` makes of it. */
-  wrap(target: object, key: string, wrapper: (before: never) => unknown): void {
-    this.replace(target, key, wrapper(Reflect.get(target, key) as never));
+  wrap(target: object, key: string, wrapper: (before: never) => object): void {
+    const before = Reflect.get(target, key) as object;
+    const method = wrapper(before as never);
+    // `promisify` looks for symbols on a function.
+    for (const symbol of Object.getOwnPropertySymbols(before)) {
+      Reflect.set(method, symbol, Reflect.get(before, symbol));
+    }
+    this.replace(target, key, method);
   }
 
   /** Replaces a property with a getter. Use this when different simulated processes must see different values. */

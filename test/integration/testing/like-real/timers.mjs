@@ -1,0 +1,39 @@
+import timers from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { errorOf, ignore } from './helpers.mjs';
+
+export const programs = {
+  'invalid arguments of timers': () =>
+    Promise.all(
+      [
+        () => setTimeout('no function', 1),
+        () => setInterval(undefined, 1),
+        () => setImmediate({}),
+        () => setTimeout(ignore, 1n),
+        () => timers.setTimeout('1'),
+        () => timers.setTimeout(1, 'value', 'no options'),
+        () => timers.setTimeout(1, 'value', { signal: {} }),
+        () => timers.setImmediate('value', { ref: 'yes' }),
+        () => timers.setInterval(1, 'value', null).next(),
+        () => AbortSignal.timeout(-1),
+        () => AbortSignal.timeout(1.5),
+        () => AbortSignal.timeout('1'),
+      ].map(errorOf),
+    ),
+
+  'promisified timers with a signal': () =>
+    Promise.all([
+      errorOf(() => promisify(setTimeout)(30_000, 'value', { signal: AbortSignal.timeout(1) })),
+      errorOf(() => promisify(setImmediate)('value', { signal: AbortSignal.abort() })),
+    ]),
+
+  'timers that are due, have fired, and are cleared': async () => {
+    const all = [setTimeout(ignore, 1), setInterval(ignore, 1), setTimeout(ignore, 30_000)];
+    const states = () => all.map((timer) => timer['_destroyed']);
+    const before = states();
+    await timers.setTimeout(1);
+    const fired = states();
+    for (const timer of all) clearTimeout(timer);
+    return [before, fired, states()];
+  },
+};

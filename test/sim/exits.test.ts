@@ -1,0 +1,117 @@
+/** A server's `process.exit` ends that server. `testing/real-process` tries each test runner. */
+
+import { connect, createServer } from 'node:net';
+import { expect, it, onTestFinished } from 'vitest';
+
+import { Deferred } from '../../src/model/deferred.ts';
+import { startCluster } from '../../src/testing/index.ts';
+
+const exit = (): never => process.exit(0);
+
+function stubExit(stub: (code: number) => unknown): void {
+  const before: unknown = Reflect.get(process, 'exit');
+  onTestFinished(() => void Reflect.set(process, 'exit', before));
+  Reflect.set(process, 'exit', stub);
+}
+
+it.each<[string, () => unknown]>([
+  ['a timer', () => setTimeout(exit, 10)],
+  ['a promise', () => void Promise.resolve().then(exit)],
+  ['nextTick', () => process.nextTick(exit)],
+  ['queueMicrotask', () => queueMicrotask(exit)],
+  ['an event target', () => AbortSignal.timeout(1).addEventListener('abort', exit)],
+  ['a connection', () => createServer(exit).listen(80, () => connect(80, 'n2'))],
+  ['cluster.call', exit],
+])('the code 0 in %s ends the server as a crash does, and it can restart', async (_, start) => {
+  using cluster = await startCluster({ nodes: 2 }, () => undefined);
+  await cluster.call('n2', start);
+  await cluster.run(1_000);
+  expect(cluster.isRunning('n2')).toBe(false);
+  expect(cluster.node('n1').members.get('n2')?.status).toBe('failed');
+  cluster.restart('n2');
+  await cluster.settle();
+  expect([...cluster.apps.keys()]).toEqual(['n1', 'n2']);
+});
+
+it('a server can exit at its start, in an action, and during a graceful stop', async () => {
+  const cluster = await startCluster({ nodes: 3 }, (node) => {
+    if (node.name === 'n1') exit();
+    void node.closed.then(exit);
+  });
+  await cluster.play({ steps: [{ kind: 'do', node: 'n2', what: 'exit' }] }, { exit });
+  await cluster.stop('n3');
+  expect(cluster.apps.size).toBe(0);
+});
+
+it.each([1, 130, '2'])('the code %j fails the run', async (code) => {
+  const cluster = await startCluster({ nodes: 2 }, () => undefined);
+  const call = cluster.call('n2', () => process.exit(code));
+  await expect(call).rejects.toThrow(`the code of n2 threw: it called process.exit(${code})`);
+});
+
+it('what a server does in a catch around its exit reaches nobody', async () => {
+  const heard: string[] = [];
+  using cluster = await startCluster({ nodes: 2 }, () => {
+    createServer((peer) => {
+      heard.push('a connection');
+      peer.on('data', (data) => heard.push(String(data)));
+    }).listen(80);
+  });
+  await cluster.call('n2', () => {
+    const socket = connect(80, 'n1', () => {
+      void Promise.resolve()
+        .then(exit)
+        .catch(() => {
+          socket.write('a last word');
+          connect(80, 'n1');
+          void Promise.reject(new Error('after the exit'));
+          process.exit(1);
+        });
+    });
+  });
+  await cluster.run(1_000);
+  expect(heard).toEqual(['a connection']);
+});
+
+it('the exit of a crashed process does not end its successor', async () => {
+  const gate = new Deferred();
+  const cluster = await startCluster({ nodes: 1 }, (_, { restarts }) => {
+    if (restarts === 0) void gate.promise.then(exit);
+  });
+  cluster.crash('n1');
+  cluster.restart('n1');
+  await cluster.settle();
+  gate.resolve();
+  await cluster.run(1_000);
+  expect(cluster.isRunning('n1')).toBe(true);
+});
+
+it.each([
+  ['fails the run with that error if its listener exits', () => setTimeout(exit, 100), /no catch/],
+  ['can exit later', () => undefined, /^goes on$/],
+])('a server that has survived an error %s', async (_, listener, outcome) => {
+  onTestFinished(() => void process.off('unhandledRejection', listener));
+  const cluster = await startCluster({ nodes: 1 }, () => {
+    process.on('unhandledRejection', listener);
+    setTimeout(() => void Promise.reject(new Error('no catch')), 5_000);
+    setTimeout(exit, 6_000);
+  });
+  const run = cluster.run(10_000).then(() => 'goes on', String);
+  expect(await run).toMatch(outcome);
+  expect(cluster.isRunning('n1')).toBe(false);
+});
+
+it('a stub that the test has written gets the call', async () => {
+  const codes: unknown[] = [];
+  stubExit((code) => codes.push(code));
+  await startCluster({ nodes: 1 }, () => process.exit(3));
+  expect(codes).toEqual([3]);
+});
+
+it('a stub gets the call, even if its error reads like that of Jest', async () => {
+  stubExit((code) => {
+    throw new Error(`process.exit called with ${code}`);
+  });
+  const start = startCluster({ nodes: 1 }, () => process.exit(3));
+  await expect(start).rejects.toThrow('process.exit called with 3');
+});
