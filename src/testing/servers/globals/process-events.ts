@@ -41,7 +41,8 @@ function virtualEmit(before: Method): Method {
     // Under Jest, the listener is on a copy of `process`, which never gets this event.
     if (event === 'exit') beforeRealExit();
     // Node.js 20 loses the context of an exception in `queueMicrotask`.
-    if (isFatalEvent(event) && error instanceof ProcessExit) return true;
+    const isThrown = event === 'uncaughtException' && detail === 'uncaughtException';
+    if (isThrown && error instanceof ProcessExit) return true;
     const source = currentProcess();
     if (source === undefined) return emitAsBefore();
     if (event === 'warning' && !hasServersListener(event)) return outsideProcesses(emitAsBefore);

@@ -44,6 +44,6 @@ export function defineExitChecks(test) {
     const cluster = await startCluster({ nodes: 1 }, () => {
       setTimeout(() => Array.from({ length: 8 }, destroy), 2_000);
     });
-    await assert.rejects(cluster.run(5_000), /the code of n1 threw: nobody catches/);
+    await assert.rejects(cluster.run(5_000), /the code of n1 threw: .*nobody catches/);
   });
 }
