@@ -3,7 +3,7 @@
 import type { JoinTarget } from '../../core/input.ts';
 import { parseIp } from '../../model/address.ts';
 import { errorMessage } from '../../model/error-message.ts';
-import { isAbsence } from '../../seeds/name-resolver.ts';
+import { isAbsence } from '../../seeds/dns-servers.ts';
 import type { NameResolver } from '../../seeds/name-resolver.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';
 import { within } from '../../system/within.ts';
