@@ -127,7 +127,7 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   return (
     <header>
       <p class="who">
-        <b>Folkmoot</b> as {cluster.observer} sees it
+        <b>Folkmoot</b> {cluster.release} as {cluster.observer} sees it
       </p>
       <nav aria-label="Views">
         {Object.entries(views).map(([name, { title }]) => {

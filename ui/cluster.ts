@@ -23,6 +23,7 @@ const none: Instances = new Map();
 
 export class ShownCluster {
   observer = '';
+  release = '';
   datacenter = '';
   freeze = '';
   /** How far the agent's clock is ahead of the browser's clock. */
@@ -117,8 +118,9 @@ export class ShownCluster {
     if (news.length > 0) this.steps = [...this.steps, ...news].slice(-this.#stepsMax);
   }
 
-  #begin({ observer, datacenter, steps: [first] }: AllMessage): void {
+  #begin({ observer, release = '', datacenter, steps: [first] }: AllMessage): void {
     this.observer = observer;
+    this.release = release;
     this.datacenter = datacenter;
     for (const map of [this.nodes, this.nodeRecords, this.#byService, this.#byNode]) map.clear();
     this.partitions.clear();

@@ -212,6 +212,14 @@ groups:
         annotations:
           summary: The protocol's thread of {{ $labels.instance }} was lost and started again. Its log says why.
 
+      - alert: FolkmootReloadFailed
+        expr: folkmoot_reload_failed == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has not applied its configuration, and may fail at its next start: folkmoot doctor.'
+
       # A node with a wrong key opens connections. Packets alone come from another cluster that once had this address.
       - alert: FolkmootWrongKey
         expr: >

@@ -22,6 +22,8 @@ export interface AgentLog {
   /** Emits the recent log lines and then all new ones, in Serf's format. Skips lines below `level`. */
   monitor(level: LogLevel): Observable<string>;
   setLevel(level: LogLevel): void;
+  /** Logs an error, which each new monitor gets until the next call, however old it is. `undefined` only ends that. */
+  setLastingError(text: string | undefined): void;
   /** Prints the log lines that were buffered while the start-up banner was printed. Idempotent. */
   release(): void;
   /** Closes the log. Resolves when all lines are written. Never rejects. */

@@ -16,11 +16,12 @@ import { componentLogger } from './daemon/component-logger.ts';
 import { joinUntilItWorks } from './daemon/joining.ts';
 import { ConfigLoader } from './daemon/load-config.ts';
 import { notifyReady } from './daemon/notify-ready.ts';
-import { reload } from './daemon/reload.ts';
+import { recordReload, reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
 import type { AgentHost } from './agent-host.ts';
 import type { AgentFlags } from './config/agent-flags.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
+import { expiryWarnings } from './config/resolve-http.ts';
 import type { AgentSignal } from './process-signals.ts';
 
 export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
@@ -276,18 +277,26 @@ class RunningAgent {
   }
 
   async #reload(): Promise<void> {
-    const { agent, loader, console } = this.#parts;
+    const { agent, loader, host, console } = this.#parts;
     console.announce('Reloading configuration...');
+    const faults: string[] = [];
     try {
       const resolved = await loader.load();
       for (const text of resolved.warnings)
         if (!this.#warnings.includes(text)) console.complain(text);
+      for (const text of expiryWarnings(resolved.http, host.now())) console.complain(text);
       this.#warnings = resolved.warnings;
-      this.#settings = await reload(agent, resolved, (text) => console.complain(text));
+      this.#settings = await reload(agent, resolved, (text) => {
+        faults.push(text);
+        console.complain(text);
+      });
       agent.log.logger.info({ component: 'agent' }, 'configuration reloaded');
     } catch (error) {
+      faults.push(errorMessage(error));
       if (FolkmootError.is(error)) console.complain(`Failed to reload configs: ${error.message}`);
       throw error;
+    } finally {
+      recordReload(agent, faults);
     }
   }
 }

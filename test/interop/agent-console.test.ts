@@ -102,9 +102,11 @@ function inWords(side: Side): readonly string[] {
 const isOwn = (line: string): boolean => line.startsWith('==> ');
 /** Why a join failed is the system's reason in Go, on several lines, and Folkmoot says what to do. */
 const upToReason = (line: string): string => line.replace(/(error joining: ).*/, '$1');
-/** Folkmoot also says when a reload is done. A Go agent is now and then gone before it tells how it ends. */
+/** Folkmoot also says its release, and when a reload is done. A Go agent is now and then gone before it tells how it ends. */
 const isLeftOut = (line: string): boolean =>
-  /configuration reloaded|Received event: member-leave|shutdown detected/.test(line);
+  /agent: Folkmoot \d|configuration reloaded|Received event: member-leave|shutdown detected/.test(
+    line,
+  );
 /** What gossip comes across on its way differs from run to run. */
 const isLog = (line: string): boolean => / agent(?:\.ipc)?: | serf: EventMember/.test(line);
 

@@ -18,7 +18,7 @@ interface InfoFlags {
 
 export const infoSubcommand: SubcommandSpec<InfoFlags> = {
   name: 'info',
-  summary: "Show the agent's counters, clocks, tags and event handlers.",
+  summary: "Show the agent's release, counters, clocks, tags and event handlers.",
   usage: '[flags]',
   examples: [
     ['folkmoot info', 'all values, one per line'],

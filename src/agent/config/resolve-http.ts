@@ -7,6 +7,7 @@ import { resolveServerTls } from '../../ports/consul-http/server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from '../../ports/consul-http/server-tls.ts';
 import type { Address } from '../../model/address.ts';
 import { problemOf } from '../../model/option-error.ts';
+import { expiryTexts } from '../../system/certificate-expiry.ts';
 import { loadBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';
 import { configFileBytesMax } from './config-files.ts';
@@ -50,6 +51,14 @@ export async function resolveHttp(
       ...(emptyKv !== undefined && { emptyKv }),
     },
   };
+}
+
+/** Unlike the other warnings about a configuration, these are repeated at each reload, which is meant to end them. */
+export function expiryWarnings(plan: HttpPlan | undefined, now: number): readonly string[] {
+  if (plan?.tls === undefined) return [];
+  return expiryTexts(plan.tls, now).map(
+    (text) => `On the HTTP port, ${text}. Renew it, and reload the agent.`,
+  );
 }
 
 const tlsFiles = ['httpCertFile', 'httpKeyFile', 'httpCaFile'] as const;

@@ -6,7 +6,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
+import { internalsOf } from '../../node/internals.ts';
 import { withoutConsulTags } from '../../node/options/consul-option.ts';
+import { processNow } from '../../system/process-now.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
@@ -40,6 +42,13 @@ export async function reload(
   });
   await attempt('Failed to update services', () => reservice(agent, resolved, complain));
   return resolved;
+}
+
+/** Shows the result of a reload in `monitor`, `doctor` and the metrics. A reload with any fault counts as failed. */
+export function recordReload({ node, log }: Agent, faults: readonly string[]): void {
+  const fault = faults.length === 0 ? undefined : faults.join('; ');
+  internalsOf(node).lastReload = { at: processNow(), fault };
+  log.setLastingError(fault === undefined ? undefined : `the reload has failed: ${fault}`);
 }
 
 /** Applies the tags from the reloaded configuration. Unlike Serf, does nothing if a tags file is set. */

@@ -59,6 +59,13 @@ class RunningLog implements AgentLog {
     this.#level = level;
   }
 
+  setLastingError(text: string | undefined): void {
+    this.#ring.unpin();
+    if (text === undefined) return;
+    this.#ring.pinNext();
+    this.logger.error({ component: 'agent' }, text);
+  }
+
   release(): void {
     this.#gate.open();
   }

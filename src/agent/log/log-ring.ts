@@ -20,6 +20,8 @@ export class LogRing {
   #next = 0;
   readonly #live = new Subject<Line>();
   #depth = 0;
+  /** A line that subscribers get even after it has left the ring. */
+  #pinned: Line | 'next' | undefined;
 
   constructor(linesMax = ringLinesMax) {
     this.#linesMax = linesMax;
@@ -27,6 +29,7 @@ export class LogRing {
 
   push(level: LogLevel, text: string): void {
     const line = { level, text };
+    if (this.#pinned === 'next') this.#pinned = line;
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
     // A subscriber might write to the log while it handles a line. Limit the nesting depth to avoid endless recursion.
@@ -36,12 +39,23 @@ export class LogRing {
     this.#depth -= 1;
   }
 
+  /** Keeps the line that is pushed next, until {@link unpin}. */
+  pinNext(): void {
+    this.#pinned = 'next';
+  }
+
+  unpin(): void {
+    this.#pinned = undefined;
+  }
+
   /** Emits the stored lines, oldest first, and then all new lines. Skips lines whose level is below `least`. */
   watch(least: LogLevel): Observable<string> {
     return new Observable((subscriber) => {
       const emit = ({ level, text }: Line): void => {
         if (isShown(level, least)) subscriber.next(text);
       };
+      if (typeof this.#pinned === 'object' && !this.#lines.includes(this.#pinned))
+        emit(this.#pinned);
       const older = this.#lines.slice(this.#next);
       for (const line of [...older, ...this.#lines.slice(0, this.#next)]) emit(line);
       return this.#live.subscribe({ next: emit, complete: () => subscriber.complete() });

@@ -4,6 +4,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 import type { Member } from '../../model/member.ts';
 import type { PartitionStatus } from '../../model/partition-status.ts';
 import type { NodeStats } from '../../node/api.ts';
+import type { LastReload } from '../../node/internals.ts';
 import type { RequestTally } from '../../node/observing/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
 import type { Avoidances } from '../../registry/lookup/avoidances.ts';
@@ -18,6 +19,7 @@ export interface Reading {
   /** The data about services; `undefined` if the node has no open registry. */
   readonly services: Services | undefined;
   readonly requests: Pick<RequestTally, 'http' | 'dns' | 'waiting'>;
+  readonly lastReload: LastReload | undefined;
   /** Delays of the main thread's event loop in ms. */
   readonly lag: HistogramCounts;
 }

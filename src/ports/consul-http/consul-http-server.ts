@@ -21,6 +21,8 @@ export interface ServerSetting {
   readonly connectionsMax: number;
   /** Called when the server has no room for a new connection. */
   readonly refused?: (lacking: 'connections' | 'descriptors') => void;
+  /** Called when `setTls` has replaced the certificates. */
+  readonly renewed?: (tls: ServerTls) => void;
 }
 
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
@@ -38,6 +40,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   readonly #answer: RequestListener;
   readonly #closed: () => void;
   readonly #refused: (lacking: Lack) => void;
+  readonly #renewed: ServerSetting['renewed'];
   readonly #connectionsMax: number;
   readonly #tls: ServerTls | undefined;
   /** The connections that exceed the connection limit. The first request on such a connection gets a 429 response. */
@@ -46,7 +49,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   #address: Address;
 
   constructor(
-    { listen: address, tls, connectionsMax, refused = () => undefined }: ServerSetting,
+    { listen: address, tls, connectionsMax, refused = () => undefined, renewed }: ServerSetting,
     answer: RequestListener,
     closed: () => void,
   ) {
@@ -54,6 +57,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     this.#answer = answer;
     this.#closed = closed;
     this.#refused = refused;
+    this.#renewed = renewed;
     this.#connectionsMax = connectionsMax;
     this.#tls = tls;
     // These timeouts apply only to receiving the request. A blocking query may delay its response for much longer.
@@ -117,6 +121,7 @@ export class ConsulHttpServer implements AsyncDisposable {
       throw optionError('tls.ca', '(hidden)', remedy);
     }
     this.#server.setSecureContext(context);
+    this.#renewed?.(context);
   }
 
   /** @throws FolkmootError `ERR_BIND` */

@@ -2,6 +2,7 @@
 
 import { Timeline } from '../../journal/timeline.ts';
 import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import { release } from '../../model/release.ts';
 import { nameKey, nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -78,6 +79,7 @@ export class Picture {
       kind: 'all',
       now: now(),
       observer: node.name,
+      release,
       datacenter,
       nodes: [...node.members.values()].map(shownNode),
       instances: instances.map(shownInstance),

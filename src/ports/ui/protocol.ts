@@ -64,6 +64,8 @@ export interface AllMessage {
   readonly now: number;
   /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
+  /** The release of Folkmoot that this node runs. An agent before 0.14.0 sends none to a page that has stayed open. */
+  readonly release?: string;
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
   readonly instances: readonly ShownInstance[];

@@ -172,7 +172,11 @@ it('each alert is tested by a scene', () => {
   const names = [...readFileSync(rules, 'utf8').matchAll(/alert: Folkmoot(\w+)/g)].map(
     ([, name]) => name,
   );
-  const tried = new Set(['WrongKey', ...Object.values(scenes).flatMap(({ fires }) => fires)]);
+  const tried = new Set([
+    'WrongKey',
+    'ReloadFailed',
+    ...Object.values(scenes).flatMap(({ fires }) => fires),
+  ]);
   expect(names.filter((name = '') => !tried.has(name))).toEqual([]);
 });
 
@@ -268,6 +272,21 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
       'group by (alertname) (ALERTS{alertstate="firing"})': [
         { labels: '{alertname="FolkmootWrongKey"}', value: 1 },
       ],
+    });
+    expect(differences).toBe('');
+  });
+
+  it.each([
+    { scene: 'stays', values: '0+0x9 1+0x29', hasFired: true, fires: true },
+    { scene: 'is mended late', values: '0+0x9 1+0x19 0+0x9', hasFired: true, fires: false },
+    { scene: 'is mended at once', values: '0+0x9 1+0x3 0+0x25', hasFired: false, fires: false },
+  ])('name an agent whose failed reload $scene', ({ values, hasFired, fires }) => {
+    const series = [{ series: 'folkmoot_reload_failed{instance="a"}', values }];
+    const alert = [{ labels: '{alertname="FolkmootReloadFailed",instance="a"}', value: 1 }];
+    const firing = 'ALERTS{alertstate="firing"}';
+    const differences = judge(series, 20, {
+      [`group by (alertname, instance) (${firing})`]: fires ? alert : [],
+      [`group by (alertname, instance) (max_over_time(${firing}[1h]))`]: hasFired ? alert : [],
     });
     expect(differences).toBe('');
   });

@@ -12,6 +12,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
+import { release } from '../../../src/model/release.ts';
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import {
   chromium,
@@ -72,6 +73,11 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await Promise.all([node, other].map((each) => each?.shutdown()));
     await third?.[Symbol.asyncDispose]();
     checked.close();
+  });
+
+  it("shows the node's release", async () => {
+    await page.goto(base);
+    await expectSeen(page, `Folkmoot ${release} as n1 sees it`);
   });
 
   it('shows services as they come, change and go, the worst first, without a reload', async () => {

@@ -1,4 +1,4 @@
-/** The certificates of `test/support/tls`: a CA, and a server and a client that it signed. */
+/** The certificates of `test/support/tls`: a CA, and a server and a client that it signed. One more has expired. */
 
 import { readFileSync } from 'node:fs';
 
@@ -9,5 +9,6 @@ function pem(name: string): string {
 export const certificates = {
   ca: pem('ca'),
   server: { cert: pem('server'), key: pem('server-key') },
+  expired: { cert: pem('expired'), key: pem('server-key') },
   client: { cert: pem('client'), key: pem('client-key') },
 };

@@ -41,3 +41,6 @@ for name in server client; do
   request $name $name-key.pem
   sign $name -cert ca.pem -extensions leaf
 done
+# The server's key, with a certificate that is over.
+openssl req -new -key server-key.pem -subj /CN=expired -out "$place/expired.csr"
+sign expired -cert ca.pem -extensions leaf -enddate 20240201000000Z

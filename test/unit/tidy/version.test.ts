@@ -1,6 +1,7 @@
 /** The commands in the manual and the manifests name the version that this repository builds. */
 
 import { expect, it } from 'vitest';
+import { release } from '../../../src/model/release.ts';
 import { trackedFiles } from './tree.ts';
 
 const files = trackedFiles();
@@ -11,6 +12,10 @@ function found(pattern: RegExp): readonly string[] {
     .filter(({ path }) => /^(?:README|docs|examples|packaging)/.test(path))
     .flatMap(({ path, text }) => (text.match(pattern) ?? []).map((match) => `${path}: ${match}`));
 }
+
+it('src/model/release.ts has the version of the package', () => {
+  expect(release).toBe(version);
+});
 
 it('each archive and image that a page or manifest names has the version of the package', () => {
   const named = found(/folkmoot-[\d.]+\.tgz|(?:folkmoot|replicated-log):\d+\.\d+\.\d+/g);
