@@ -30,9 +30,12 @@ type Compared = (said: Said, reference: Said) => unknown;
 const everything: Compared = ({ text }) => text;
 /** Byte by byte, where Go leaves nothing to chance. */
 const everyByte: Compared = ({ exactText }) => exactText;
-/** Counters and versions are each process's own. */
+/** Counters and versions are each process's own. Only a Folkmoot agent tells its release. */
 const withoutNumbers: Compared = ({ exactText }) =>
-  exactText.replaceAll(/version"?( =|:) .*/g, 'version').replaceAll(/\d+/g, '0');
+  exactText
+    .replace(/,?\n\s*"?release"?( =|:) .*/, '')
+    .replaceAll(/version"?( =|:) .*/g, 'version')
+    .replaceAll(/\d+/g, '0');
 /** Wrong use: `serf` goes on with its help, Folkmoot with where to find it. */
 const firstLine: Compared = ({ stdout, stderr }) => (stdout + stderr).split('\n', 1);
 /** Refused by an agent: Folkmoot says Serf's words, and after them what to do. */

@@ -8,6 +8,7 @@ import { ReplaySubject } from 'rxjs';
 import { expect, it } from 'vitest';
 
 import { Child } from '../support/processes/child.ts';
+import { release } from '../../src/model/release.ts';
 import { Crew } from '../support/processes/crew.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
@@ -242,6 +243,8 @@ describeWithPeers('the serf command', (peer) => {
       return JSON.parse(answer.slice(0, answer.lastIndexOf('exit'))) as never;
     };
     const [go, folkmoot] = await Promise.all([info(pair.go), info(pair.folkmoot)]);
+    // The one line that Folkmoot adds.
+    go['agent'] = { ...go['agent'], release };
     expect(Object.keys(folkmoot)).toEqual(Object.keys(go));
     for (const section of ['agent', 'runtime', 'serf', 'tags']) {
       expect(Object.keys(folkmoot[section] ?? {}), section).toEqual(Object.keys(go[section] ?? {}));

@@ -2,18 +2,19 @@
 
 import { Option } from 'commander';
 
-import { FolkmootError } from '../../model/error.ts';
-import type { RpcKeyReport } from '../../ports/rpc/answers.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
 import { booleanOption } from './flags.ts';
 import { sorted } from './go-json.ts';
+import { dangerOfRemove, dangerOfUse } from './keys-dangers.ts';
+import { listKeys, outcomeOf } from './keys-outcome.ts';
+import type { KeysOutcome } from './keys-outcome.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
-import { reasonOf, withAgent } from './with-agent.ts';
+import { withAgent } from './with-agent.ts';
 
 interface KeysFlags {
   readonly install?: string;
@@ -29,7 +30,7 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
   failure: 'the operation failed on any member',
   details:
     'Give exactly one of the four flags. To rotate keys: -install the new key, -use it, then -remove the ' +
-    'old key. It is safe to repeat an operation that has failed.',
+    'old key. -use and -remove first list the keys, and change nothing if they find a member that would be locked out.',
   examples: [
     ['folkmoot keys -list', 'list each key, and how many members have it'],
     ['folkmoot keys -install "$KEY"', 'let all members decrypt with this key'],
@@ -51,7 +52,9 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
     if (others.length > 0) {
       return fail(context, 'Only one of -install, -use, -remove, or -list allowed');
     }
-    return withAgent(context, {}, (client) => run(context, client, operation));
+    return withAgent(context, { failure: operation.failed }, (client) =>
+      run(context, client, operation),
+    );
   },
 };
 
@@ -60,7 +63,11 @@ interface Operation {
   readonly begun: string;
   readonly done: string;
   readonly failed: string;
-  readonly ask: (client: RpcClient) => Promise<RpcKeyReport>;
+  /** Says, from the list of all keys, why the operation must not run. */
+  readonly danger?: (listed: KeysOutcome) => string | undefined;
+  readonly ask: (client: RpcClient, context: CommandContext) => Promise<KeysOutcome>;
+  /** The advice if members do not answer. Default: to try again. */
+  readonly afterSilence?: string;
 }
 
 function operations({ install = '', use = '', remove = '', list }: KeysFlags): Operation[] {
@@ -70,7 +77,7 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Installing key on all members...',
       done: 'Successfully installed key!',
       failed: 'Error installing key',
-      ask: (client) => client.installKey(install),
+      ask: (client) => outcomeOf(client.installKey(install)),
     });
   }
   if (use !== '') {
@@ -78,7 +85,9 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Changing primary key on all members...',
       done: 'Successfully changed primary key!',
       failed: 'Error changing primary key',
-      ask: (client) => client.useKey(use),
+      danger: (listed) => dangerOfUse(use, listed),
+      ask: (client) => outcomeOf(client.useKey(use)),
+      afterSilence: wayBack,
     });
   }
   if (remove !== '') {
@@ -86,7 +95,8 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Removing key on all members...',
       done: 'Successfully removed key!',
       failed: 'Error removing key',
-      ask: (client) => client.removeKey(remove),
+      danger: (listed) => dangerOfRemove(remove, listed),
+      ask: (client) => outcomeOf(client.removeKey(remove)),
     });
   }
   if (list) {
@@ -94,7 +104,7 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Asking all members for installed keys...',
       done: 'Keys gathered, listing cluster keys...',
       failed: 'Failed to gather member keys',
-      ask: (client) => client.listKeys(),
+      ask: (client, context) => listKeys(context, client),
     });
   }
   return chosen;
@@ -103,28 +113,59 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
 async function run(
   context: CommandContext,
   client: RpcClient,
-  { begun, done, failed, ask }: Operation,
+  operation: Operation,
 ): Promise<number> {
-  context.out(`==> ${begun}\n`);
-  let report: RpcKeyReport;
-  try {
-    using _ = showProgress(context, 'waiting for all members');
-    report = await ask(client);
-  } catch (error) {
-    const messages = columns(failures(error));
-    context.err(messages === '' ? '\n' : `${messages}\n\n`);
-    fail(context, `${failed}: ${reasonOf(error)}`);
-    const output = `${messages}\n${reasonOf(error)}`;
-    for (const [pattern, remedy] of remedies) if (pattern.test(output)) fail(context, remedy);
-    return 1;
-  }
+  context.out(`==> ${operation.begun}\n`);
+  const outcome = await attempt(context, client, operation);
+  if (typeof outcome === 'string') return fail(context, `${operation.failed}: ${outcome}`);
+  if (outcome.error === '') showSuccess(context, operation, outcome);
+  else showFailure(context, operation, outcome);
+  warnOfPrimaryKeys(context, outcome);
+  return outcome.error === '' ? 0 : 1;
+}
+
+/** Resolves to the outcome, or to the reason why the operation must not run. */
+async function attempt(
+  context: CommandContext,
+  client: RpcClient,
+  { danger, ask }: Operation,
+): Promise<KeysOutcome | string> {
+  using _ = showProgress(context, 'waiting for all members');
+  const reason = danger?.(await listKeys(context, client));
+  return reason ?? (await ask(client, context));
+}
+
+function showSuccess(context: CommandContext, { done }: Operation, outcome: KeysOutcome): void {
   context.out(`==> ${done}\n`);
-  if (report.keys.size > 0) context.out(`\n${keyTable(report)}\n`);
+  if (outcome.keys.size > 0) context.out(`\n${keyTable(outcome)}\n`);
   // Print the members' messages even on success. Only such a message reveals that a member truncated its key list.
-  for (const [name, message] of sorted(report.messages)) {
+  for (const [name, message] of sorted(outcome.messages)) {
     context.err(`${printable(name)}: ${printable(message)}\n`);
   }
-  return 0;
+}
+
+function showFailure(
+  context: CommandContext,
+  { failed, afterSilence = tryAgain }: Operation,
+  { error, messages, nodes, responses }: KeysOutcome,
+): void {
+  const table = columns(
+    Array.from(sorted(messages), ([name, text]) => ['failed:', printable(name), printable(text)]),
+  );
+  context.err(table === '' ? '\n' : `${table}\n\n`);
+  fail(context, `${failed}: ${error}`);
+  const output = `${table}\n${error}`;
+  for (const [pattern, remedy] of remedies) if (pattern.test(output)) fail(context, remedy);
+  if (responses < nodes) fail(context, afterSilence);
+}
+
+/** Names no key, because standard error often ends up in a log. */
+function warnOfPrimaryKeys(context: CommandContext, { primaryKeys, nodes }: KeysOutcome): void {
+  if (primaryKeys === undefined || primaryKeys.size < 2) return;
+  const shares = [...primaryKeys.values()].sort((a, b) => b - a).map((n) => `${n}/${nodes}`);
+  context.err(
+    `The members' primary keys differ (${shares.join(', ')}). Have all use the same one: folkmoot keys -use KEY\n`,
+  );
 }
 
 /** Advice for errors that members report. The patterns match the messages of both Serf and Folkmoot. */
@@ -132,30 +173,18 @@ const remedies: readonly (readonly [output: RegExp, remedy: string])[] = [
   [/not enabled/i, 'Start all members with a key first: -encrypt or -keyring-file.'],
   [/primary key is not allowed/i, 'Have all members use another one first: folkmoot keys -use KEY'],
   [/not in the keyring/i, 'Give it to all members first: folkmoot keys -install KEY'],
-  [
-    /reported success/,
-    'The other members did not answer: try again. To find them, run: folkmoot reachability',
-  ],
 ];
 
-function keyTable({ keys, nodes }: RpcKeyReport): string {
+const tryAgain =
+  'The other members did not answer: try again. To find them, run: folkmoot reachability';
+
+/** A second try would succeed as soon as the silent members count as failed, and so would hide that they are lost. */
+const wayBack =
+  'The other members did not answer. They may lack this key, and then cannot read the cluster any more. Do not remove the old key yet.\n' +
+  'Go back with: folkmoot keys -use OLD. When folkmoot members lists them as alive, run -install and -use with the new key again.';
+
+function keyTable({ keys, nodes }: KeysOutcome): string {
   return columns(
     Array.from(sorted(keys), ([key, count]) => [printable(key), `[${count}/${nodes}]`]),
   );
-}
-
-/** Extracts each member's message from the body of an error response. */
-function failures(error: unknown): string[][] {
-  if (!FolkmootError.is(error)) return [];
-  const body = error.details['body'];
-  const messages = isReport(body) ? body.Messages : undefined;
-  return Array.from(sorted(messages ?? []), ([name, message]) => [
-    'failed:',
-    printable(name),
-    printable(message),
-  ]);
-}
-
-function isReport(body: unknown): body is { Messages: ReadonlyMap<string, string> | null } {
-  return typeof body === 'object' && body !== null && 'Messages' in body;
 }

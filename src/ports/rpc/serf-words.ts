@@ -51,3 +51,14 @@ export function demandBase64(key: string): void {
   const text = `illegal base64 data at input byte ${fault}: give the base64 text of 16, 24 or 32 bytes`;
   throw new FolkmootError('ERR_OPTION', text, { option: 'key' });
 }
+
+/** Serf's error message for a keyring operation that failed on some members. Empty if all members succeeded. */
+export function keyError(report: {
+  readonly nodes: number;
+  readonly responses: number;
+  readonly errors: number;
+}): string {
+  const { nodes, responses, errors } = report;
+  if (errors > 0) return `${errors}/${nodes} nodes reported failure`;
+  return responses === nodes ? '' : `${responses}/${nodes} nodes reported success`;
+}

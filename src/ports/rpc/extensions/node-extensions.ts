@@ -1,12 +1,13 @@
 /**
  * The RPC commands that Folkmoot adds to Serf's protocol. They give access to the registry, diagnose problems, explain
- * a member's status, and count refused messages.
+ * a member's status, list the primary keys, and count refused messages.
  */
 
 import { internalsOf } from '../../../node/internals.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { ExtensionName, RpcExtension, RpcExtensions } from '../server/extensions.ts';
 import { doctorCommand } from './doctor-command.ts';
+import { keysCommand } from './keys-command.ts';
 import { observeCommand } from './observe-command.ts';
 import { readyCommand } from './readiness.ts';
 import { refusalsCommand } from './refusals-command.ts';
@@ -36,6 +37,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(node, registry, withoutRegistry, context.register),
     ['folkmoot-ready', readyCommand(node, registry)],
+    ['folkmoot-keys', keysCommand(node)],
     ['folkmoot-why', whyCommand(node)],
     ['folkmoot-observe', observeCommand(node, registry)],
     ['folkmoot-top', topCommand(node, registry)],

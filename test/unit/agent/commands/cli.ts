@@ -67,6 +67,10 @@ export class Cli implements AsyncDisposable {
     return this.#out;
   }
 
+  get err(): string {
+    return this.#err;
+  }
+
   /** Ctrl-C. */
   interrupt(): void {
     this.#interrupted.abort();

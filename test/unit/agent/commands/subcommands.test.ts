@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
+import { Deferred } from '../../../../src/model/deferred.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import type { Cli } from './cli.ts';
 import { openCli } from './cli.ts';
@@ -154,7 +155,50 @@ describe('keys', () => {
     expect((await cli.run(`keys -remove=${key}`)).out).toBe(
       '==> Removing key on all members...\n==> Successfully removed key!\n',
     );
-    expect(cli.backend.asked).toEqual([`install ${key}`, `use ${key}`, `remove ${key}`]);
+    const list = ['stats', 'list '];
+    expect(cli.backend.asked).toEqual([
+      `install ${key}`,
+      ...list,
+      `use ${key}`,
+      ...list,
+      `remove ${key}`,
+    ]);
+  });
+
+  it('are not used if a member lacks them, also at a server that lacks folkmoot-keys', async () => {
+    cli.backend.statSections = new Map([['agent', new Map([['release', '0.14.0']])]]);
+    cli.backend.keyReport = { ...answers, keys: new Map([[key, 1]]) };
+    const { exitCode, err } = await cli.run(`keys -use=${key}`);
+    expect(exitCode).toBe(1);
+    expect(err).toMatch(/^Error changing primary key: 1\/2 members lack this key.*\n.*-install/);
+    expect(err).not.toContain(key);
+    expect(cli.backend.asked).toEqual(['stats', 'list ']);
+  });
+
+  it('are not changed after Ctrl-C during the list, and no connection stays', async () => {
+    const listing = new Deferred();
+    const ask = () => (listing.resolve(), new Promise(() => undefined));
+    await using slow = await openCli({ extensions: new Map([['folkmoot-keys', { ask }]]) });
+    slow.backend.statSections = new Map([['agent', new Map([['release', '0.14.0']])]]);
+    const running = slow.run(`keys -use=${key}`);
+    await listing.promise;
+    slow.interrupt();
+    expect((await running).exitCode).toBe(130);
+    await waitFor(() => slow.err.includes('closed'), { describe: 'the list has ended' });
+    expect(slow.backend.asked).toEqual(['stats']);
+  });
+
+  it.each([
+    ['install', '1/2 nodes reported success', 'try again', 'may lack'],
+    ['use', '1/2 nodes reported success', 'may lack this key', 'try again'],
+    ['use', '1/2 nodes reported failure', 'may lack this key', 'try again'],
+    ['remove', '1/2 nodes reported success', 'try again', 'may lack'],
+  ])('give advice on a silent member after -%s (%s)', async (flag, error, right, wrong) => {
+    cli.backend.keyReport = { ...answers, responses: 1, error, keys: new Map([[key, 1]]) };
+    const { exitCode, err } = await cli.run(`keys -${flag}=${key}`);
+    expect(exitCode).toBe(1);
+    expect(err).toContain(right);
+    expect(err).not.toContain(wrong);
   });
 
   // Go: TestKeysCommandRun_InstallKeyFailure, TestKeysCommandRun_UseKey
