@@ -18,7 +18,7 @@ import { refusalsWanted } from './death-checks.ts';
 import type { DeathChecks } from './death-checks.ts';
 import type { GroupReconnects } from './group-reconnects.ts';
 import { indirectPingFor, isUnchanged, pingFor, pingOverTcp } from './prober.ts';
-import { groupMax, isLivePeer, sendToPeers } from './recent-deaths.ts';
+import { groupMax, isLivePeer, sendToPeers } from './live-peers.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import { tethersDialled } from './tethers.ts';
 import type { Tethers } from './tethers.ts';
@@ -62,14 +62,14 @@ export class GroupCheck {
 
   /** Called when a tether has closed in the way in which a kernel closes those of a dead process. */
   tetherEnded(ctx: DetectionScope, peer: string): void {
-    this.#deaths.sawEnd(ctx, peer);
+    this.#deaths.sawProcessEnd(ctx, peer);
     // A single death needs no more than its own check.
     if (this.#unwatched(ctx).some(({ name }) => !this.#deathChecks.hasOwn(name))) this.#start(ctx);
   }
 
   /** The member that answered the last check may have ended since, or may have turned out to be a Serf agent. */
   tetherRefused(ctx: DetectionScope): void {
-    if (this.#deaths.hasJustSeenEnd(ctx)) this.#start(ctx);
+    if (this.#deaths.hasJustSeenProcessEnd(ctx)) this.#start(ctx);
   }
 
   /** Discards the results so far, because this process was suspended and may have missed acks. */
@@ -90,7 +90,7 @@ export class GroupCheck {
     if (last !== undefined && this.#hasEndedAfter(ctx, check, last))
       this.#declare(ctx, check, refusing);
     // The news from the other end of the group may still be on its way.
-    if (refusing.length > 0 && this.#deaths.hasJustSeenEnd(ctx)) this.#isOutdated = true;
+    if (refusing.length > 0 && this.#deaths.hasJustSeenProcessEnd(ctx)) this.#isOutdated = true;
     // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
     const hasDeaths = check.targets.some(({ member }) => !isLivePeer(ctx, member.name));
     cutAt(ctx, check, 0);
@@ -149,7 +149,7 @@ export class GroupCheck {
     const cause = { kind: 'process-gone', witnesses: [from], checkedForMs } as const;
     for (const { member } of dead) {
       const { name: node, incarnation } = member;
-      this.#deaths.sawEnd(ctx, node);
+      this.#deaths.sawProcessEnd(ctx, node);
       this.#deaths.declare(ctx, { kind: 'dead', incarnation, node, from }, cause);
       this.#reconnects.add(ctx, node);
     }

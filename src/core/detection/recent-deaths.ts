@@ -1,122 +1,116 @@
 /**
- * Sends the verdicts on dead processes directly to the other members, while many end at once. Most gossip then goes to
- * members that are dead too, so a survivor could miss a verdict until its next push/pull.
+ * Remembers which processes have died in the last seconds, and spreads that news when many die at once.
  *
- * Only the nodes that have seen a process end do this. So the false verdicts that a firewall causes get no help.
+ * A _verdict_ is the `dead` message about a member. Gossip normally carries it. But after many deaths, most gossip goes
+ * to members that are dead too, so a survivor could miss a verdict until its next push/pull. A node therefore also
+ * sends all recent verdicts directly to the live members.
+ *
+ * It does so only if it has itself just seen a process end. Otherwise it would also spread the false verdicts that a
+ * rejecting firewall causes.
  */
 
 import { BoundedMap } from '../../model/bounded-map.ts';
 import type { Cause } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
 import type { Dead } from '../../model/message.ts';
-import { sample } from '../../model/random.ts';
-import { intoPackets, sendMessages } from '../gossip/gossip.ts';
-import { isLive } from '../membership/census.ts';
 import { applyDead } from '../membership/nodes.ts';
 import type { DetectionScope } from '../scopes.ts';
+import { groupMax, isLivePeer, sendToPeers } from './live-peers.ts';
 
-/** Maximum number of members that a node checks, asks or tells at once. In a larger cluster, gossip does the rest. */
-export const groupMax = 100;
-
-/** Maximum number of recent deaths. The far end of a large group must stay known through several checks. */
+/** Maximum number of deaths to remember. `group-check.ts` needs the same ones through several checks of a large group. */
 const deathsMax = 1_024;
 
 /** For how long a death counts as recent. */
 export const recentMs = 10_000;
 
-/** Minimum interval between two transmissions, so that the verdicts of a burst share their packets. */
+/** Minimum interval between two sends, so that the verdicts of a burst share their packets. */
 const sendEveryMs = 400;
 
-/** The check of a group needs the verdict from its far end, so that verdict must not be lost. */
-const awaitedTransmits = 3;
+/**
+ * How often a node sends the verdicts after a death that it has seen itself. Another node may need that verdict to
+ * finish its check of a group, so one lost packet must not matter. After any other death, the node sends them once.
+ */
+const sendsAsWitness = 3;
 
 interface Death {
-  readonly dead: Dead;
+  readonly verdict: Dead;
   readonly at: number;
-  /** A verdict that follows a suspicion may be the result of a cut. Any other follows a closed connection. */
+  /** If the member was suspect first, it may only be cut off. Otherwise some node has seen its connection close. */
   readonly wasSuspected: boolean;
 }
 
 export class RecentDeaths {
   readonly #deaths = new BoundedMap<string, Death>(deathsMax);
-  /** The members that this node has seen end, and whose verdicts are still to come. */
-  readonly #awaitingVerdict = new BoundedMap<string, true>(groupMax);
-  #lastSawEndAt = -Infinity;
-  #sentAt = -Infinity;
-  #transmitsLeft = 0;
+  /** The members whose processes this node has seen end, and whose verdicts are still to come. */
+  readonly #seenToEnd = new BoundedMap<string, true>(groupMax);
+  #lastSeenEndAt = -Infinity;
+  #lastSentAt = -Infinity;
+  /** While this is above 0, the timer for the next send is running. */
+  #sendsLeft = 0;
 
-  /** Records that this node has itself seen a process end. */
-  sawEnd(ctx: DetectionScope, name: string): void {
-    this.#awaitingVerdict.set(name, true);
-    this.#lastSawEndAt = ctx.now;
+  /** Records that this node has itself seen the process of the member `name` end. */
+  sawProcessEnd(ctx: DetectionScope, name: string): void {
+    this.#seenToEnd.set(name, true);
+    this.#lastSeenEndAt = ctx.now;
   }
 
-  hasJustSeenEnd(ctx: DetectionScope): boolean {
-    return ctx.now - this.#lastSawEndAt <= recentMs;
+  hasJustSeenProcessEnd(ctx: DetectionScope): boolean {
+    return ctx.now - this.#lastSeenEndAt <= recentMs;
   }
 
-  /** Applies the verdict on a member whose port has refused this node's connection. */
-  declare(ctx: DetectionScope, dead: Dead, cause: Cause): void {
-    // A member whose witnesses die too becomes suspect first. The registry must not mistake that for a cut.
-    const wasSuspected =
-      cause.kind === 'gossip' && ctx.members.get(dead.node)?.status === 'suspect';
-    applyDead(
-      ctx,
-      dead,
-      wasSuspected && this.hasJustSeenEnd(ctx) ? { ...cause, wasRefused: true } : cause,
-    );
-    const wasAwaited = this.#awaitingVerdict.delete(dead.node);
-    this.#deaths.set(dead.node, { dead, at: ctx.now, wasSuspected });
-    if (!this.hasJustSeenEnd(ctx)) return;
-    // In a large cluster, hundreds of witnesses would each pass on every verdict.
-    if (!wasAwaited && ctx.census.live > groupMax) return;
-    if (this.#recent(ctx).length < 2) return;
-    if (this.#transmitsLeft === 0) this.#arm(ctx);
-    this.#transmitsLeft = Math.max(this.#transmitsLeft, wasAwaited ? awaitedTransmits : 1);
+  /** Marks a member as failed whose port has refused this node's connection, and remembers its death. */
+  declare(ctx: DetectionScope, verdict: Dead, cause: Cause): void {
+    const name = verdict.node;
+    const wasSuspected = cause.kind === 'gossip' && ctx.members.get(name)?.status === 'suspect';
+    // A suspicion usually means a cut, for which the registry may keep the member's services. But among many deaths, a
+    // member also becomes suspect because its witnesses have died too. `wasRefused` tells the registry so.
+    const isAmongDeaths = wasSuspected && this.hasJustSeenProcessEnd(ctx);
+    applyDead(ctx, verdict, isAmongDeaths ? { ...cause, wasRefused: true } : cause);
+
+    this.#deaths.set(name, { verdict, at: ctx.now, wasSuspected });
+    const isWitness = this.#seenToEnd.delete(name);
+    if (this.#shouldSpread(ctx, isWitness)) this.#planSends(ctx, isWitness ? sendsAsWitness : 1);
   }
 
-  /** Called by the timer. It sends other nodes' verdicts too, because their authors may have died since. */
+  /** Called by the timer. Sends the recent verdicts, also those of other nodes, which may have died since. */
   due(ctx: DetectionScope): void {
-    this.#sentAt = ctx.now;
-    this.#transmitsLeft -= 1;
-    if (this.#transmitsLeft > 0) this.#arm(ctx);
-    const verdicts = this.#recent(ctx)
-      .slice(-groupMax)
-      .map(({ dead }) => ctx.codec.encode(dead));
-    sendToPeers(ctx, verdicts);
+    this.#lastSentAt = ctx.now;
+    this.#sendsLeft -= 1;
+    if (this.#sendsLeft > 0) this.#armTimer(ctx);
+    const latest = this.#recent(ctx).slice(-groupMax);
+    const messages = latest.map(({ verdict }) => ctx.codec.encode(verdict));
+    sendToPeers(ctx, messages);
   }
 
-  /** The members that this node or another has recently seen end. */
+  /** The members whose processes this node or another has recently seen end. */
   failedWithoutSuspicion(ctx: DetectionScope): readonly string[] {
-    return this.#recent(ctx).flatMap(({ dead, wasSuspected }) => (wasSuspected ? [] : [dead.node]));
+    return this.#recent(ctx)
+      .filter(({ wasSuspected }) => !wasSuspected)
+      .map(({ verdict }) => verdict.node);
   }
 
-  #arm(ctx: DetectionScope): void {
-    ctx.arm(Math.max(0, this.#sentAt + sendEveryMs - ctx.now), { kind: 'recent-deaths' });
+  #shouldSpread(ctx: DetectionScope, isWitness: boolean): boolean {
+    if (!this.hasJustSeenProcessEnd(ctx)) return false;
+    // In a large cluster, hundreds of nodes would each pass on every verdict. So only its own witnesses do.
+    if (!isWitness && ctx.census.live > groupMax) return false;
+    // Gossip is enough for a single death.
+    return this.#recent(ctx).length >= 2;
   }
 
+  /** Makes sure that at least `count` more sends follow. */
+  #planSends(ctx: DetectionScope, count: number): void {
+    if (this.#sendsLeft === 0) this.#armTimer(ctx);
+    this.#sendsLeft = Math.max(this.#sendsLeft, count);
+  }
+
+  #armTimer(ctx: DetectionScope): void {
+    const delayMs = Math.max(0, this.#lastSentAt + sendEveryMs - ctx.now);
+    ctx.arm(delayMs, { kind: 'recent-deaths' });
+  }
+
+  /** The recent deaths, without the members that have come back. */
   #recent(ctx: DetectionScope): readonly Death[] {
     return [...this.#deaths.values()].filter(
-      ({ dead, at }) => ctx.now - at <= recentMs && !isLivePeer(ctx, dead.node),
+      ({ verdict, at }) => ctx.now - at <= recentMs && !isLivePeer(ctx, verdict.node),
     );
   }
-}
-
-/** Sends messages to all live peers, or to a sample in a large cluster. Returns the receivers. */
-export function sendToPeers(
-  ctx: DetectionScope,
-  messages: readonly Uint8Array[],
-  except: ReadonlySet<string> = new Set(),
-): readonly Member[] {
-  const isWanted = (name: string): boolean => isLivePeer(ctx, name) && !except.has(name);
-  const names = sample(ctx.roster.names, groupMax, ctx.random, isWanted);
-  const peers = names.map((name) => ctx.members.get(name) as Member);
-  for (const parts of intoPackets(ctx, messages)) {
-    for (const peer of peers) sendMessages(ctx, peer, parts);
-  }
-  return peers;
-}
-
-export function isLivePeer(ctx: DetectionScope, name: string): boolean {
-  return !ctx.isSelf(name) && isLive(ctx.members.get(name));
 }

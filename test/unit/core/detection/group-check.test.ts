@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { searchMs } from '../../../../src/core/detection/group-reconnects.ts';
-import { groupMax, recentMs } from '../../../../src/core/detection/recent-deaths.ts';
+import { groupMax } from '../../../../src/core/detection/live-peers.ts';
+import { recentMs } from '../../../../src/core/detection/recent-deaths.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import { addressOf, alive, Harness } from '../harness.ts';

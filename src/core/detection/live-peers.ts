@@ -1,0 +1,29 @@
+/** Sends messages directly to the live members, for news that cannot wait for gossip. */
+
+import type { Member } from '../../model/member.ts';
+import { sample } from '../../model/random.ts';
+import { intoPackets, sendMessages } from '../gossip/gossip.ts';
+import { isLive } from '../membership/census.ts';
+import type { DetectionScope } from '../scopes.ts';
+
+/** Maximum number of members that a node checks, asks or tells at once. In a larger cluster, gossip does the rest. */
+export const groupMax = 100;
+
+/** Sends messages to all live peers, or to a sample in a large cluster. Returns the receivers. */
+export function sendToPeers(
+  ctx: DetectionScope,
+  messages: readonly Uint8Array[],
+  except: ReadonlySet<string> = new Set(),
+): readonly Member[] {
+  const isWanted = (name: string): boolean => isLivePeer(ctx, name) && !except.has(name);
+  const names = sample(ctx.roster.names, groupMax, ctx.random, isWanted);
+  const peers = names.map((name) => ctx.members.get(name) as Member);
+  for (const parts of intoPackets(ctx, messages)) {
+    for (const peer of peers) sendMessages(ctx, peer, parts);
+  }
+  return peers;
+}
+
+export function isLivePeer(ctx: DetectionScope, name: string): boolean {
+  return !ctx.isSelf(name) && isLive(ctx.members.get(name));
+}
