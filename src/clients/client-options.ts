@@ -1,5 +1,6 @@
 /** The options that the service clients have in common, and their defaults. */
 
+import type { NoFields } from '../model/every-field.ts';
 import { optionError } from '../model/option-error.ts';
 import {
   boolean,
@@ -164,10 +165,12 @@ export function resolveClientOptions(
   options: ClientOptions,
   warnings: readonly string[] = [],
 ): ResolvedClientOptions {
-  const { healthy, minHealthy, near, zone } = options;
-  if (options.strategy !== undefined) parseChoice('strategy', options.strategy, strategies);
+  const lookUp: Pick<ClientOptions, (typeof lookUpOptions)[number]> = options;
+  const { healthy, minHealthy, near, zone, strategy: given, ...uncopied } = lookUp;
+  void (uncopied satisfies NoFields);
+  if (given !== undefined) parseChoice('strategy', given, strategies);
   // The strategy `rendezvous` needs a key, so requests without a key use the default.
-  const strategy = options.strategy === 'rendezvous' ? undefined : options.strategy;
+  const strategy = given === 'rendezvous' ? undefined : given;
   if (strategy === 'load-aware' && near !== undefined) {
     throw optionError('near', near, "It goes with 'least-rtt' and 'zone-first', not 'load-aware'.");
   }

@@ -1,5 +1,6 @@
 /** Declares a service: its name, and the schema of its metadata. */
 
+import type { NoFields } from '../model/every-field.ts';
 import { checked, optional, orDefault, parseOptions, wholeNumber } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
 import { partitionsMetaKey } from '../model/partitions-meta.ts';
@@ -54,7 +55,8 @@ export function defineService(
   name: string,
   options: DefineServiceOptions<StandardSchema> = {},
 ): ServiceDefinition<ServiceMeta, unknown> {
-  const { meta: schema, minHealthy } = parseOptions(definitionOptions, options);
+  const { meta: schema, minHealthy, ...uncopied } = parseOptions(definitionOptions, options);
+  void (uncopied satisfies NoFields);
   return {
     kind: 'service',
     name: parseServiceName(name),

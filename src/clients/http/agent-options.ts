@@ -45,8 +45,8 @@ export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentO
     const remedy = 'Give it to hedgedGet: an agent does not hedge requests.';
     throw optionError('hedging', given.hedging, remedy);
   }
-  const { rendezvousKey: key, resendReads } = readOptions(agentOptions, given);
-  return { options: resolveClientOptions(given, unusedByAgent(given)), key, resendReads };
+  const { rendezvousKey: key, ...others } = readOptions(agentOptions, given);
+  return { options: resolveClientOptions(given, unusedByAgent(given)), key, ...others };
 }
 
 /**

@@ -30,8 +30,8 @@ const parseFields = nested(
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option. */
 export function parseHedging(option: string, given: unknown): ResolvedHedging {
-  const { hedgingDelayMs, maxAttempts } = parseFields(option, given);
-  return { hedgingDelayMs: Math.min(hedgingDelayMs, timerMsMax), maxAttempts };
+  const { hedgingDelayMs, ...others } = parseFields(option, given);
+  return { hedgingDelayMs: Math.min(hedgingDelayMs, timerMsMax), ...others };
 }
 
 /** Whether an HTTP method is read-only (RFC 9110, 9.2.1), so that several instances may process the same request. */

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 
 import type { ConsulPool } from '../../core/joining/consul-pool.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import type { Tags } from '../../model/member.ts';
 import { optionError } from '../../model/option-error.ts';
 import { matching, nullable, string } from '../../model/option-table.ts';
@@ -58,10 +59,11 @@ export function consulMembership(
   given: OptionValues<typeof consulOptions>,
   nodeName: string,
 ): ConsulMembership {
+  const { datacenter: givenDatacenter, nodeId: givenId, segment, ...uncopied } = given;
+  void (uncopied satisfies NoFields);
   // Consul writes these two in lower case.
-  const datacenter = given.datacenter.toLowerCase();
-  const nodeId = given.nodeId?.toLowerCase() ?? nodeIdOf(datacenter, nodeName);
-  const { segment } = given;
+  const datacenter = givenDatacenter.toLowerCase();
+  const nodeId = givenId?.toLowerCase() ?? nodeIdOf(datacenter, nodeName);
   const tags = { ...fixedTags, dc: datacenter, segment, id: nodeId };
   return { pool: { datacenter, segment }, tags: new Map(Object.entries(tags)) };
 }

@@ -69,14 +69,8 @@ export const seedOptions = {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseSeeds(options: SeedOptions): SeedPlan {
-  const { seeds, seedIntervalMs, minMembers, ignoreOld } = readOptions(seedOptions, options);
-  return {
-    sources: seeds,
-    intervalMs: seedIntervalMs,
-    minMembers,
-    ignoreOld,
-    isDeferred: false,
-  };
+  const { seeds, seedIntervalMs, ...others } = readOptions(seedOptions, options);
+  return { sources: seeds, intervalMs: seedIntervalMs, ...others, isDeferred: false };
 }
 
 function parseSources(option: string, seeds: unknown = []): readonly SeedSource[] {

@@ -48,8 +48,8 @@ export const zoneOptions = {
 
 /** @throws FolkmootError `ERR_OPTION` */
 export function resolveZone(options: DnsZoneOptions): ZoneOptions {
-  const { domains, datacenter, ttlSeconds } = readOptions(zoneOptions, options);
-  return { domains, datacenter: datacenter.toLowerCase(), ttl: ttlSeconds };
+  const { datacenter, ttlSeconds, ...others } = readOptions(zoneOptions, options);
+  return { ...others, datacenter: datacenter.toLowerCase(), ttl: ttlSeconds };
 }
 
 function parseDomains(option: string, domains: unknown): readonly string[] {

@@ -5,6 +5,8 @@ import type { CheckProbe, CheckSpec } from '../../checks/check-spec.ts';
 import { checkKinds, isFrom } from '../../model/check-kinds.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { CheckResult } from '../../model/check-result.ts';
+import { definedFields } from '../../model/every-field.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { checkDefaults, ttlDefaults } from '../../model/machine-defaults.ts';
 import type { CheckTiming } from '../../model/machine-defaults.ts';
@@ -74,7 +76,13 @@ const functionOptions = {
   timeoutMs: { parse: optional(wholeNumber({ min: 1, max: timerMsMax })) },
 };
 
-type Common = OptionValues<typeof commonOptions>;
+/** The fields of a check that are neither its timing nor its probe. */
+type Description = Omit<CheckSpec, keyof CheckTiming | 'probe'>;
+
+/** The options that say when a check runs, and how its results count. */
+type Rules = Omit<OptionValues<typeof commonOptions>, keyof Description>;
+
+type Schedule = 'intervalMs' | 'timeoutMs' | 'jitter';
 
 const kinds = Object.keys(checkKinds) as readonly CheckKind[];
 
@@ -102,18 +110,18 @@ export function resolveChecks(
     if (isFrom(probe, 'report')) refuseSchedule(option, given, probe);
     const table = kind === 'function' ? functionOptions : commonOptions;
     const common = readOptions(table, given, option);
-    const timing = (isFrom(probe, 'report') ? reportTiming : runTiming)(option, common, probe);
-    const name = nameOf(option, common.name, kind, specs);
-    const { id, title, notes, outputBytesMax } = common;
-    specs.set(name, {
+    const { name: givenName, id, title, notes, outputBytesMax, ...rules } = common;
+    const timing = (isFrom(probe, 'report') ? reportTiming : runTiming)(option, rules, probe);
+    const name = nameOf(option, givenName, kind, specs);
+    // An empty title or note is left out.
+    const description = definedFields<Description>({
       name,
-      ...(id && { id }),
-      ...(title && { title }),
-      ...(notes && { notes }),
-      ...(outputBytesMax && { outputBytesMax }),
-      ...timing,
-      probe,
+      id,
+      title: title || undefined,
+      notes: notes || undefined,
+      outputBytesMax,
     });
+    specs.set(name, { ...description, ...timing, probe });
     if ('run' in given) functions.set(name, given.run);
   }
   return { specs: [...specs.values()], functions };
@@ -138,7 +146,7 @@ function keysOf(some: readonly CheckKind[]): string {
   return some.map((kind) => checkKinds[kind].key).join(', ');
 }
 
-function runTiming(option: string, given: Common, { kind }: CheckProbe): CheckTiming {
+function runTiming(option: string, given: Rules, { kind }: CheckProbe): CheckTiming {
   const defaults = kind === 'event-loop' ? eventLoopDefaults : checkDefaults;
   const { intervalMs = defaults.intervalMs, jitter = checkDefaults.jitter } = given;
   const { timeoutMs = Math.min(checkDefaults.timeoutMs, intervalMs) } = given;
@@ -157,7 +165,7 @@ function refuseSchedule(option: string, given: CheckOptions, { kind }: CheckProb
  * The timing of a TTL or alias check. These checks only receive reports, so they need no interval. The field
  * `intervalMs` holds the TTL instead. An alias check has no TTL, so its `intervalMs` is `checkTimeMsMax`.
  */
-function reportTiming(option: string, given: Common, probe: CheckProbe): CheckTiming {
+function reportTiming(option: string, given: Rules, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const rules = verdictRules(option, given, { ...checkDefaults, ...ttlDefaults });
   return { intervalMs: ttlMs, timeoutMs: ttlMs, jitter: 0, ...rules };
@@ -165,11 +173,18 @@ function reportTiming(option: string, given: Common, probe: CheckProbe): CheckTi
 
 function verdictRules(
   option: string,
-  given: Common,
+  given: Omit<Rules, Schedule>,
   defaults: CheckTiming,
-): Omit<CheckTiming, 'intervalMs' | 'timeoutMs' | 'jitter'> {
-  const { rise = defaults.rise, fall = defaults.fall, fallToWarning } = given;
-  const { initialStatus = defaults.initialStatus, deregisterCriticalAfterMs } = given;
+): Omit<CheckTiming, Schedule> {
+  const {
+    rise = defaults.rise,
+    fall = defaults.fall,
+    fallToWarning,
+    initialStatus = defaults.initialStatus,
+    deregisterCriticalAfterMs,
+    ...uncopied
+  } = given;
+  void (uncopied satisfies NoFields);
   return {
     rise,
     fall,

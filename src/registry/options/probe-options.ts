@@ -1,6 +1,7 @@
 /** Parses the options that are specific to each kind of health check. */
 
 import { definedFields } from '../../model/every-field.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import {
@@ -94,13 +95,12 @@ const parsers: {
   tcp: tcpProbe,
   grpc: grpcProbe,
   script: scriptProbe,
-  ttl: (option, { ttlMs }) => ({
-    kind: 'ttl',
-    ttlMs: parseInteger(`${option}.ttlMs`, ttlMs, { min: 1, max: checkTimeMsMax }),
-  }),
+  ttl: ttlProbe,
   alias: aliasProbe,
   function: (option, input) => {
-    readOptions(functionOptions, input, option);
+    // `resolveChecks` keeps the function, which cannot go to another thread.
+    const { run: _run, ...uncopied } = readOptions(functionOptions, input, option);
+    void (uncopied satisfies NoFields);
     return { kind: 'function' };
   },
   'event-loop': eventLoopProbe,
@@ -140,7 +140,9 @@ function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe
   });
 }
 
-function tcpProbe(option: string, { tcp, tls }: Input<'tcp'>, own: OwnAddress): Probe<'tcp'> {
+function tcpProbe(option: string, input: Input<'tcp'>, own: OwnAddress): Probe<'tcp'> {
+  const { tcp, tls, ...uncopied } = input;
+  void (uncopied satisfies NoFields);
   return {
     kind: 'tcp',
     ...parseTarget(`${option}.tcp`, tcp, own),
@@ -148,7 +150,9 @@ function tcpProbe(option: string, { tcp, tls }: Input<'tcp'>, own: OwnAddress): 
   };
 }
 
-function grpcProbe(option: string, { grpc, tls }: Input<'grpc'>, own: OwnAddress): Probe<'grpc'> {
+function grpcProbe(option: string, input: Input<'grpc'>, own: OwnAddress): Probe<'grpc'> {
+  const { grpc, tls, ...uncopied } = input;
+  void (uncopied satisfies NoFields);
   const slash = isText(grpc) ? grpc.indexOf('/') : -1;
   const isSplit = isText(grpc) && slash !== -1;
   const target = parseTarget(`${option}.grpc`, isSplit ? grpc.slice(0, slash) : grpc, own);
@@ -161,8 +165,8 @@ function grpcProbe(option: string, { grpc, tls }: Input<'grpc'>, own: OwnAddress
 }
 
 function scriptProbe(option: string, input: Input<'script'>): Probe<'script'> {
-  const { script, cwd, env } = readOptions(scriptOptions, input, option);
-  return definedFields<Probe<'script'>>({ kind: 'script', command: [...script], cwd, env });
+  const { script, ...others } = readOptions(scriptOptions, input, option);
+  return definedFields<Probe<'script'>>({ kind: 'script', command: [...script], ...others });
 }
 
 function isCommand(words: unknown): boolean {
@@ -175,7 +179,14 @@ function isCommand(words: unknown): boolean {
   );
 }
 
-function aliasProbe(check: string, { alias }: Input<'alias'>): Probe<'alias'> {
+function ttlProbe(option: string, { ttlMs, ...uncopied }: Input<'ttl'>): Probe<'ttl'> {
+  void (uncopied satisfies NoFields);
+  const range = { min: 1, max: checkTimeMsMax };
+  return { kind: 'ttl', ttlMs: parseInteger(`${option}.ttlMs`, ttlMs, range) };
+}
+
+function aliasProbe(check: string, { alias, ...uncopied }: Input<'alias'>): Probe<'alias'> {
+  void (uncopied satisfies NoFields);
   const option = `${check}.alias`;
   const remedy = 'Give { service } with the id of a service, { node }, or both.';
   if (!isObject(alias)) throw optionError(option, alias, remedy);
@@ -186,7 +197,9 @@ function aliasProbe(check: string, { alias }: Input<'alias'>): Probe<'alias'> {
   throw optionError(option, alias, remedy);
 }
 
-function eventLoopProbe(option: string, { eventLoop }: Input<'event-loop'>): Probe<'event-loop'> {
+function eventLoopProbe(option: string, input: Input<'event-loop'>): Probe<'event-loop'> {
+  const { eventLoop, ...uncopied } = input;
+  void (uncopied satisfies NoFields);
   const thresholds: unknown = eventLoop === true ? {} : eventLoop;
   if (typeof thresholds !== 'object' || thresholds === null) {
     const remedy = 'Give true, or { warningMs, criticalMs }.';

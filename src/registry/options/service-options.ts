@@ -4,6 +4,7 @@ import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
 import { definedFields } from '../../model/every-field.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
@@ -172,10 +173,25 @@ type SetWhileRunning = 'checks' | 'nodeHealth' | 'maintenanceReason' | 'nodeMain
 function resolveRecord(
   names: Pick<ServiceRecord, 'service' | 'id'>,
   input: Partial<ServiceInput>,
-  { limits, nodeAddress, zone }: ServiceSetting,
+  { limits, nodeAddress, zone: registryZone }: ServiceSetting,
 ): ResolvedService {
-  const given = readOptions(serviceOptions, { ...input, zone: input.zone ?? zone });
-  const { address, port, tags, meta, taggedAddresses, warningWeight, restartGraceMs } = given;
+  const given = readOptions(serviceOptions, { ...input, zone: input.zone ?? registryZone });
+  const {
+    address,
+    port,
+    tags,
+    meta,
+    weight,
+    zone,
+    mode,
+    taggedAddresses,
+    warningWeight,
+    restartGraceMs,
+    enableTagOverride,
+    checks: givenChecks,
+    ...uncopied
+  } = given;
+  void (uncopied satisfies NoFields);
   demandLimits(tags, meta, limits);
   const record = definedFields<Omit<ServiceRecord, SetWhileRunning>>({
     ...names,
@@ -183,17 +199,17 @@ function resolveRecord(
     port,
     tags,
     meta,
-    weight: given.weight,
-    zone: given.zone,
-    mode: given.mode,
+    weight,
+    zone,
+    mode,
     // A record omits these fields if they have their defaults.
     taggedAddresses: taggedAddresses.size > 0 ? taggedAddresses : undefined,
     warningWeight,
     restartGraceMs: restartGraceMs > 0 ? restartGraceMs : undefined,
-    enableTagOverride: given.enableTagOverride || undefined,
+    enableTagOverride: enableTagOverride || undefined,
   });
   const own = { address: address === '' ? nodeAddress : address, port };
-  const checks = resolveChecks(given.checks, own, limits);
+  const checks = resolveChecks(givenChecks, own, limits);
   const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
   demandWithin(limits, 'recordBytesMax', recordBytesOf({ record, ...checks }), remedy);
   return { record, ...checks };
