@@ -1,12 +1,11 @@
 /** Makes the API reference in docs/api: one page for each subpath in the `exports` of package.json, and the limits. */
 
-import { relative } from 'node:path';
 import { boundsTables } from '../tables/bounds.ts';
 import { code, tableOf } from '../tables/markdown.ts';
-import { root } from '../tables/root.ts';
 import { Declarations } from './declarations.ts';
 import type { Declaration } from './declarations.ts';
-import { proseOf } from './prose.ts';
+import { firstSentenceOf, proseOf } from './prose.ts';
+import { isOfProtocol, sourceOf } from './protocol-types.ts';
 import { signaturesOf } from './signature.ts';
 import type { Kind, Signature } from './signature.ts';
 import { readSubpaths } from './subpaths.ts';
@@ -14,18 +13,27 @@ import type { Subpath } from './subpaths.ts';
 
 /** Where a declaration is printed: in the first subpath that exports it. The other subpaths link there. */
 interface Home {
+  readonly declaration: Declaration;
   readonly subpath: Subpath;
   readonly name: string;
   readonly signatures: readonly Signature[];
   readonly isExported: boolean;
 }
 
-const sections: readonly (readonly [title: string, kinds: readonly Kind[]])[] = [
-  ['Functions', ['function']],
-  ['Classes', ['class']],
-  ['Constants', ['const']],
-  ['Types', ['interface', 'type']],
-];
+const kindSections = ['Functions', 'Classes', 'Constants', 'Types'] as const;
+const unexportedSection = 'Types that are not exported';
+const protocolSection = 'Types of the protocol';
+const protocolNote = 'Few programs name these types, but the signatures above mention them:';
+
+type Section = (typeof kindSections)[number] | typeof unexportedSection | typeof protocolSection;
+
+const sectionOfKind: Readonly<Record<Kind, Section>> = {
+  function: 'Functions',
+  class: 'Classes',
+  const: 'Constants',
+  interface: 'Types',
+  type: 'Types',
+};
 
 const notice = '<!-- Made by `npm run docs` from the declarations in src. Do not edit. -->';
 
@@ -62,39 +70,59 @@ class Reference {
   }
 
   pageOf(subpath: Subpath): string {
-    const here = [...this.#homes]
-      .filter(([, home]) => home.subpath === subpath)
-      .sort(([, a], [, b]) => a.name.localeCompare(b.name, 'en'));
-    const groups = sections.map(([title, kinds]) => {
-      const isListed = (home: Home): boolean => home.isExported && kinds.includes(kindOf(home));
-      return { title, entries: here.filter(([, home]) => isListed(home)) };
-    });
-    const contents = sections.flatMap(([title, kinds]) => {
-      const links = [...subpath.exports]
-        .sort(([a], [b]) => a.localeCompare(b, 'en'))
-        .flatMap(([name, declaration]) => {
-          const home = this.#homes.get(declaration);
-          return home && kinds.includes(kindOf(home)) ? [linkTo(home, subpath, name)] : [];
-        });
-      return links.length === 0 ? [] : [`- **${title}:** ${links.join(', ')}`];
-    });
-    const others = here.filter(([, home]) => !home.isExported);
-    const body = [...groups, { title: 'Types that are not exported', entries: others }]
-      .filter(({ entries }) => entries.length > 0)
-      .flatMap(({ title, entries }) => [
-        `## ${title}`,
-        ...entries.map(([declaration, home]) => this.#entryOf(declaration, home)),
-      ]);
-    return pageOf(code(subpath.name), subpath.summary, contents.join('\n'), ...body);
+    const exported = [...subpath.exports.keys()].sort((a, b) => a.localeCompare(b, 'en'));
+    const here = [...this.#homes.values()]
+      .filter((home) => home.subpath === subpath && !subpath.mainNames.includes(home.name))
+      .sort((a, b) => a.name.localeCompare(b.name, 'en'));
+    const linksIn = (section: Section): readonly string[] =>
+      exported
+        .filter((name) => !subpath.mainNames.includes(name))
+        .map((name) => ({ name, home: this.#exportOf(subpath, name) }))
+        .filter(({ home }) => sectionOf(home) === section)
+        .map(({ name, home }) => linkTo(home, subpath, name));
+    const entriesIn = (section: Section): readonly string[] =>
+      here.filter((home) => sectionOf(home) === section).map((home) => this.#entryOf(home));
+
+    // A declaration that an earlier subpath exports too is printed there, and only linked here.
+    const main = subpath.mainNames.map((name) => ({ name, home: this.#exportOf(subpath, name) }));
+    const mainRows = main.map(({ name, home }) => [
+      linkTo(home, subpath, name),
+      firstSentenceOf(home.signatures[0]?.comment ?? ''),
+    ]);
+    const mainEntries = main
+      .filter(({ home }) => home.subpath === subpath)
+      .map(({ home }) => this.#entryOf(home));
+    const contents = kindSections.flatMap((section) => listOf(section, linksIn(section)));
+    const protocolLinks = linksIn(protocolSection);
+    return pageOf(
+      code(subpath.name),
+      subpath.summary,
+      tableOf(['most programs use', 'what it is'], mainRows),
+      ...titled('Main exports', mainEntries),
+      ...titled('Further exports', contents.length === 0 ? [] : [contents.join('\n')]),
+      ...kindSections.flatMap((section) => titled(section, entriesIn(section))),
+      ...titled(unexportedSection, entriesIn(unexportedSection)),
+      ...titled(protocolSection, [
+        ...(protocolLinks.length === 0 ? [] : [`${protocolNote} ${protocolLinks.join(', ')}`]),
+        ...entriesIn(protocolSection),
+      ]),
+    );
   }
 
-  #place(declaration: Declaration, home: Omit<Home, 'signatures'>): void {
+  #exportOf(subpath: Subpath, name: string): Home {
+    const declaration = subpath.exports.get(name);
+    const home = declaration && this.#homes.get(declaration);
+    if (home !== undefined) return home;
+    throw new Error(`${subpath.name} does not export ${name}. Correct scripts/api/subpaths.ts.`);
+  }
+
+  #place(declaration: Declaration, home: Omit<Home, 'declaration' | 'signatures'>): void {
     if (this.#homes.has(declaration)) return;
     const isTypeOnly = this.#declarations.isTypeOnly(home.subpath.module, home.name);
     const signatures = signaturesOf(declaration).map((one) =>
       this.#withUnions(declaration, isTypeOnly ? asType(one) : one),
     );
-    this.#homes.set(declaration, { ...home, signatures });
+    this.#homes.set(declaration, { ...home, declaration, signatures });
   }
 
   /** Replaces `(typeof list)[number]` with the strings of the list, which users may have no way to look up. */
@@ -107,7 +135,8 @@ class Reference {
     return { ...signature, code: text };
   }
 
-  #entryOf(declaration: Declaration, home: Home): string {
+  #entryOf(home: Home): string {
+    const { declaration } = home;
     const links = this.#usedBy(declaration, home.signatures).flatMap((used) => {
       const target = this.#homes.get(used);
       return target === undefined ? [] : [linkTo(target, home.subpath, target.name)];
@@ -116,7 +145,7 @@ class Reference {
       proseOf(signature.comment),
       `\`\`\`ts\n${signature.code.replace(declaration.name, home.name)}\n\`\`\``,
     ]);
-    const source = `Source: ${code(relative(root, declaration.module.path).replaceAll('\\', '/'))}.`;
+    const source = `Source: ${code(sourceOf(declaration))}.`;
     const footer = links.length === 0 ? source : `See also ${links.join(', ')}. ${source}`;
     return [`### ${headingOf(home)}`, ...signatures, footer].filter(Boolean).join('\n\n');
   }
@@ -154,7 +183,7 @@ function indexOf(subpaths: readonly Subpath[]): string {
   const rows = subpaths.map((each) => [`[${code(each.name)}](${each.file})`, each.summary]);
   return pageOf(
     'API reference',
-    'Each page lists the exports of one import path, with their signatures and comments. For explanations and examples, start at [the manual](../README.md). A further page lists [the fixed limits](limits.md).',
+    'Each page lists the exports of one import path, with their signatures and comments. It begins with the few that most programs use. For explanations and examples, start at [the manual](../README.md). A further page lists [the fixed limits](limits.md).',
     tableOf(['import path', 'contents'], rows),
   );
 }
@@ -170,6 +199,21 @@ function limitsPage(): string {
 
 function pageOf(title: string, ...blocks: readonly string[]): string {
   return `${[notice, `# ${title}`, ...blocks].join('\n\n')}\n`;
+}
+
+/** A section of a page, or nothing if it would be empty. */
+function titled(title: string, blocks: readonly string[]): readonly string[] {
+  return blocks.length === 0 ? [] : [`## ${title}`, ...blocks];
+}
+
+function listOf(title: string, links: readonly string[]): readonly string[] {
+  return links.length === 0 ? [] : [`- **${title}:** ${links.join(', ')}`];
+}
+
+function sectionOf(home: Home): Section {
+  if (!home.isExported) return unexportedSection;
+  const section = sectionOfKind[kindOf(home)];
+  return section === 'Types' && isOfProtocol(home.declaration) ? protocolSection : section;
 }
 
 function kindOf({ signatures }: Home): Kind {

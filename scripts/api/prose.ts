@@ -10,6 +10,11 @@ export function proseOf(comment: string): string {
     .join('\n\n');
 }
 
+export function firstSentenceOf(comment: string): string {
+  const [paragraph = ''] = proseOf(comment).split('\n', 1);
+  return paragraph.replace(/(?<=\.) [A-Z`].*/, '');
+}
+
 function paragraphsOf(text: string): readonly string[] {
   return text
     .replaceAll(/\{@link\s+(?<name>[^}]+)\}/g, '`$<name>`')
