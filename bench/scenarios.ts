@@ -6,7 +6,6 @@ import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';
 import { changes } from './scenarios/changes.ts';
 import { churn } from './scenarios/churn.ts';
-import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
 import { detection } from './scenarios/detection.ts';
 import { eventLoad } from './scenarios/event-load.ts';
@@ -21,12 +20,10 @@ import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
 import { planted } from './scenarios/planted.ts';
-import { pushPull } from './scenarios/push-pull.ts';
 import { readers } from './scenarios/readers.ts';
 import { registry } from './scenarios/registry.ts';
 import { rpc } from './scenarios/rpc.ts';
 import { scale } from './scenarios/scale.ts';
-import { simulator } from './scenarios/simulator.ts';
 import { start } from './scenarios/start.ts';
 import { vanish } from './scenarios/vanish.ts';
 import { lostZone } from './scenarios/zone.ts';
@@ -53,7 +50,6 @@ export const scenarios: readonly Scenario[] = [
   readers,
   rpc,
   consulPorts,
-  clients,
   busy,
   busySockets,
   fleet,
@@ -62,7 +58,5 @@ export const scenarios: readonly Scenario[] = [
   vanish,
   partitions,
   logWrite,
-  pushPull,
-  simulator,
   planted,
 ];

@@ -123,8 +123,6 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'folkmoot';
     case 'embedded':
-    case 'plain':
-    case 'hedged':
     case 'bare':
       throw new Error(`the kind ${kind} has no agents`);
     default:

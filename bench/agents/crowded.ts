@@ -5,7 +5,6 @@ import { launch, whenReady } from './agent.ts';
 import { embeddedRuns, launchEmbedded } from './embedded.ts';
 import { pause, until } from '../harness/pause.ts';
 import { startCrowd } from '../rpc/crowd.ts';
-import type { Crowd } from '../rpc/crowd.ts';
 import type { Peer } from '../../test/support/machine/peer-records.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
 
@@ -20,7 +19,6 @@ export interface CrowdedOptions {
 export interface Crowded {
   readonly agent: Agent;
   readonly client: RpcClient;
-  readonly crowd: Crowd;
 }
 
 const knownDeadlineMs = 30_000;
@@ -42,7 +40,7 @@ export async function withCrowdedAgent<T>(
       50,
     );
     if (!isKnown) throw new Error(`${members} members were not taken`);
-    const result = await use({ agent, client, crowd });
+    const result = await use({ agent, client });
     await client.close();
     return result;
   } finally {

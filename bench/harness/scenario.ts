@@ -6,10 +6,10 @@ import type { Result } from './results.ts';
 
 /**
  * What a run measures. Agents: Serf's (`go`), Folkmoot's (`folkmoot`), half of each (`mixed`), or programs that embed a
- * node. Clients: a library's own (`plain`), Folkmoot's (`folkmoot`), or Folkmoot's with hedging. `bare` is a Node.js process
- * without Folkmoot. `floor` is Folkmoot's agents, with only the work that the scenario cannot do without.
+ * node. `bare` is a Node.js process without Folkmoot. `floor` is Folkmoot's agents, with only the work that the scenario
+ * cannot do without.
  */
-export type Kind = 'go' | 'folkmoot' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'floor' | 'bare';
+export type Kind = 'go' | 'folkmoot' | 'mixed' | 'embedded' | 'floor' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -10,8 +10,6 @@ export const kindNames: Readonly<Record<Kind, string>> = {
   folkmoot: 'Folkmoot',
   mixed: 'mixed',
   embedded: 'embedded',
-  plain: 'plain',
-  hedged: 'hedged',
   floor: 'floor',
   bare: 'bare Node',
 };

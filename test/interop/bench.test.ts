@@ -40,7 +40,7 @@ describeWithPeers(
 );
 
 // A change to an internal module can break these benchmarks. They need no Go agent.
-it.each(['scale', 'simulator', 'partitions', 'planted'])(
+it.each(['scale', 'partitions', 'planted'])(
   'the benchmark %s runs to its end',
   async (name) => {
     const { stdout, stderr } = await bench(name, '--quick');

@@ -16,7 +16,7 @@ import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { Crew } from '../../../test/support/processes/crew.ts';
-import { readMethod } from '../instances.ts';
+import { readMethod } from '../read-method.ts';
 import { arrivalsOf, outcomeOf, serversOf } from './model.ts';
 import type { Arrival, Clock, Outcome, Response } from './model.ts';
 import type { Scene } from './scenes.ts';

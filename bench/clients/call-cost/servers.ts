@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials } from '@grpc/grpc-js';
 import type { sendUnaryData } from '@grpc/grpc-js';
-import { readMethod } from '../instances.ts';
+import { readMethod } from '../read-method.ts';
 
 /** Starts `count` servers, and resolves with their ports. They run until the process ends. */
 export async function startServers(protocol: string, count: number): Promise<readonly number[]> {

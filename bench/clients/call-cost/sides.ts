@@ -8,7 +8,7 @@ import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher, registryInterceptor } from 'folkmoot/undici';
 import { Agent } from 'undici';
 import type { Dispatcher } from 'undici';
-import { readMethod } from '../instances.ts';
+import { readMethod } from '../read-method.ts';
 
 export type Call = () => Promise<unknown>;
 

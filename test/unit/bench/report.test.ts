@@ -37,8 +37,6 @@ function scenarioLike(order: Kind[]): Scenario {
         folkmoot: 100,
         mixed: 150,
         embedded: 0,
-        plain: 0,
-        hedged: 0,
         floor: 0,
         bare: 0,
       }[kind];
