@@ -42,6 +42,31 @@ describe.concurrent('the README', () => {
     expect(changesIn(one.text())).toEqual(changesIn(page));
   });
 
+  it('has one command for the web page and one for `top`, which show the first server', async () => {
+    const ports = new Map<string, number>();
+    for (const port of ['7001', '7003', '8500']) ports.set(port, await freePort('127.0.0.1'));
+    const page = text.replaceAll(/(?<=:)(?:7001|7003|8500)/g, (port) => `${ports.get(port)}`);
+    const [, startFlags = ''] = /^npm start -- (.*?) +#/m.exec(page) ?? [];
+    const [agentArgs = [], topArgs = []] = [...page.matchAll(/^node (dist\S+) ([^#\n]*)/gm)].map(
+      ([, file = '', words = '']) => [join(root, file), ...words.trim().split(' ')],
+    );
+    // Both commands use the default RPC port, which another test may have.
+    const rpc = `-rpc-addr=127.0.0.1:${await freePort('127.0.0.1')}`;
+    const args = [join(root, 'scripts/start.mjs'), ...startFlags.split(' ')];
+    await using first = new Child({ command: process.execPath, args });
+    await using _agent = new Child({ command: process.execPath, args: [...agentArgs, rpc] });
+    await waitFor(() => / join +c /.test(first.text()), { deadlineMs: 60_000 });
+    const [url = ''] = /(?<=open `)http:[^`]+/.exec(page) ?? [];
+    const response = await fetch(url);
+    expect([response.status, await response.text()]).toEqual([
+      200,
+      expect.stringContaining('<html'),
+    ]);
+    await using top = new Child({ command: process.execPath, args: [...topArgs, rpc] });
+    await top.ended;
+    expect(top.text()).toMatch(/2 alive/);
+  });
+
   // pnpm and Yarn let a project import only what it has installed itself.
   it('installs each package that its programs import', () => {
     const installs = text.match(/^npm install [^#\n]*/gm)?.join('');
