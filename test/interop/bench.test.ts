@@ -40,11 +40,8 @@ describeWithPeers(
 );
 
 // A change to an internal module can break these benchmarks. They need no Go agent.
-it.each(['scale', 'partitions', 'planted'])(
-  'the benchmark %s runs to its end',
-  async (name) => {
-    const { stdout, stderr } = await bench(name, '--quick');
-    expect(stdout + stderr).not.toContain('broke off');
-    expect(stdout).toMatch(/\| [\d.,]+ \|/);
-  },
-);
+it.each(['scale', 'partitions', 'planted'])('the benchmark %s runs to its end', async (name) => {
+  const { stdout, stderr } = await bench(name, '--quick');
+  expect(stdout + stderr).not.toContain('broke off');
+  expect(stdout).toMatch(/\| [\d.,]+ \|/);
+});
