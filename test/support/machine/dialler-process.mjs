@@ -6,5 +6,7 @@ takeOrders({
   dial: (host, port) =>
     new Promise((resolve, reject) => {
       const socket = connect({ host, port }, () => resolve(socket)).on('error', reject);
+      // This process holds the socket until its parent confirms it, and must not read the server's answer meanwhile.
+      socket.pause();
     }),
 });
