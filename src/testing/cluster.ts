@@ -5,6 +5,7 @@ import { Engine } from '../core/engine.ts';
 import type { Output } from '../core/output.ts';
 import { unmapIp } from '../model/address.ts';
 import { openPacket, sealPacket } from '../wire/packet.ts';
+import type { FaultEvent } from './fault-event.ts';
 import { CatalogueHistory } from './invariants/catalogue-history.ts';
 import type { LinkConditions } from './network/link.ts';
 import { SimulatedNetwork } from './network/network.ts';
@@ -61,6 +62,7 @@ export class Cluster implements World<SimulatedNode> {
   readonly catalogues = new CatalogueHistory();
   /** The text of the scenario that is running. Error messages include it. */
   script: string | undefined;
+  onFault: ((event: FaultEvent) => void) | undefined;
   readonly #tethers: TetherLinks;
   readonly #streams: SimulatedStreams;
   readonly #queue = new DeadlineQueue<Occurrence<SimulatedNode>>();

@@ -1,7 +1,8 @@
 /** Injects faults into a simulation: network problems, wrong clocks and paused processes. */
 
 import type { Cluster } from './cluster.ts';
-import type { LinkConditions, Protocol } from './network/link.ts';
+import type { FaultEvent } from './fault-event.ts';
+import type { LinkConditions, LinkRule, Protocol } from './network/link.ts';
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
 import { linkRulesMax } from './network/network.ts';
@@ -30,16 +31,19 @@ export class Faults {
   network(conditions: Partial<LinkConditions>): void {
     this.#cluster.network.change(conditions);
     this.#trace('network', JSON.stringify(conditions));
+    this.#report({ kind: 'network', change: conditions });
   }
 
   /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
+    const isOneWay = options.isOneWay === true;
     for (const ids of [from, to]) {
       if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
     }
     this.#addRule(from, to, protocol, { isBlocked: true });
-    if (options.isOneWay !== true) this.#addRule(to, from, protocol, { isBlocked: true });
+    if (!isOneWay) this.#addRule(to, from, protocol, { isBlocked: true });
+    this.#report({ kind: 'cut', from, to, protocol, isOneWay });
   }
 
   /** Blocks all traffic between these nodes and all other nodes that exist at this moment. */
@@ -57,6 +61,9 @@ export class Faults {
     protocol: Protocol = 'all',
   ): void {
     this.#addRule(from, to, protocol, conditions);
+    const links = { from, to, protocol };
+    if (conditions.isBlocked === true) this.#report({ kind: 'cut', ...links, isOneWay: true });
+    else this.#report({ kind: 'link', ...links, change: conditions });
   }
 
   /**
@@ -67,21 +74,27 @@ export class Faults {
     const cluster = this.#cluster;
     const conditions = { isRejected: true };
     this.#addRule(ids, undefined, 'tcp', conditions);
+    this.#report({ kind: 'reject', nodes: ids });
     for (const id of ids) cluster.resetTethers(this.#node(id));
-    const run = (): void => cluster.network.removeRules((rule) => rule.conditions === conditions);
+    const run = (): void => {
+      const removed = this.#removeRules((rule) => rule.conditions === conditions);
+      if (removed.length > 0) this.#report({ kind: 'reject-end', nodes: ids });
+    };
     cluster.schedule({ kind: 'plan', run, time: cluster.now + forMs });
   }
 
   /** Removes all partitions. Other changes to the network conditions stay in effect. */
   heal(): void {
-    this.#cluster.network.removeRules((rule) => rule.conditions.isBlocked === true);
+    const removed = this.#removeRules(isCut);
     this.#trace('heal', '');
+    if (removed.length > 0) this.#report({ kind: 'heal', hadCut: true });
   }
 
   /** Removes all rules for individual links, including partitions. */
   clearLinks(): void {
-    this.#cluster.network.removeRules(() => true);
+    const removed = this.#removeRules(() => true);
     this.#trace('heal', 'all links');
+    if (removed.length > 0) this.#report({ kind: 'heal', hadCut: removed.some(isCut) });
   }
 
   /**
@@ -108,6 +121,7 @@ export class Faults {
   jumpClock(id: string, byMs: number): void {
     const node = this.#node(id);
     this.#cluster.trace.add(this.#cluster.now, id, 'clock', `${byMs} ms`);
+    this.#report({ kind: 'clock-jump', node: id, byMs });
     node.clock.jump(byMs, this.#cluster.now);
     node.rearm();
   }
@@ -125,6 +139,7 @@ export class Faults {
     }
     const node = this.#node(id);
     this.#cluster.trace.add(this.#cluster.now, id, 'clock', `rate ${rate}`);
+    this.#report({ kind: 'clock-rate', node: id, rate });
     node.clock.setRate(rate, this.#cluster.now);
     node.rearm();
   }
@@ -146,6 +161,14 @@ export class Faults {
     this.#trace('link', `${names(from)} -> ${names(to)} ${protocol} ${JSON.stringify(conditions)}`);
   }
 
+  /** Returns the rules that it has removed. */
+  #removeRules(isGone: (rule: LinkRule) => boolean): readonly LinkRule[] {
+    const { network } = this.#cluster;
+    const removed = network.rules.filter(isGone);
+    network.removeRules(isGone);
+    return removed;
+  }
+
   #indexes(ids: readonly string[] | undefined): ReadonlySet<number> | undefined {
     return ids === undefined ? undefined : new Set(ids.map((id) => this.#node(id).index));
   }
@@ -153,4 +176,12 @@ export class Faults {
   #trace(action: string, detail: string): void {
     this.#cluster.trace.add(this.#cluster.now, '*', action, detail);
   }
+
+  #report(event: FaultEvent): void {
+    this.#cluster.onFault?.(event);
+  }
+}
+
+function isCut(rule: LinkRule): boolean {
+  return rule.conditions.isBlocked === true;
 }

@@ -159,6 +159,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     // step. In that case, `begin` creates the checker after that step.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
+    this.world.onFault?.({ kind: 'start', node: this.id });
   }
 
   begin(): void {
@@ -182,6 +183,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.down = reason;
     this.pauseState.ended();
     this.#trace('stop', reason);
+    this.world.onFault?.({ kind: 'stop', node: this.id, reason });
     const severed = [...this.#streams.values(), ...this.inbox.drainConnections()];
     this.inbox.clear();
     this.#streams.clear();
@@ -199,6 +201,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.pauseState.since = this.world.now;
     this.pauses += 1;
     this.#trace('pause', '');
+    this.world.onFault?.({ kind: 'pause', node: this.id });
   }
 
   resume(): void {
@@ -209,6 +212,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     const forMs = this.world.now - since;
     this.tally.paused(forMs);
     this.#trace('resume', `after ${forMs} ms, ${this.inbox.size} waiting`);
+    this.world.onFault?.({ kind: 'resume', node: this.id });
     if (this.world.driver === 'draining') {
       this.#drain();
       this.#step({ kind: 'paused', forMs });

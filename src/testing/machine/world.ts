@@ -4,6 +4,7 @@ import type { CatalogueView } from '../../catalogue/view.ts';
 import type { Engine, EngineDependencies } from '../../core/engine.ts';
 import type { EngineOptions } from '../../core/options.ts';
 import type { Output } from '../../core/output.ts';
+import type { FaultEvent } from '../fault-event.ts';
 import type { CatalogueHistory } from '../invariants/catalogue-history.ts';
 import type { DownReason } from './node-view.ts';
 import type { Occurrence } from '../occurrence.ts';
@@ -54,6 +55,8 @@ export interface World<Node = unknown> {
   readonly sharedWire: SharedWire | undefined;
   /** The history of each member's services. The simulator checks every node's catalogue against this history. */
   readonly catalogues: CatalogueHistory;
+  /** Receives each fault as it happens. */
+  readonly onFault: ((event: FaultEvent) => void) | undefined;
   /** Calls `run` at the current virtual time, after the current step. */
   plan(run: () => void): void;
   /** Called when a node stops or crashes. */
