@@ -1,5 +1,7 @@
 /** One line of a timeline: the recorders write it, and the printer reads it. */
 
+import type { LineKind } from './line-kinds.ts';
+
 /** A message that takes this long is late. */
 export const lateMs = 100;
 
@@ -20,11 +22,7 @@ export interface Outcome {
 export interface Line {
   /** Virtual milliseconds since the cluster began. */
   readonly time: number;
-  /**
-   * A `member` line is a change of a member's status, and a `state` line is a change of tags or of a service.
-   * `connect` is an attempt to connect, and `wait` is an HTTP request that waits for a connection.
-   */
-  readonly kind: 'fault' | 'member' | 'state' | 'log' | 'message' | 'connect' | 'wait';
+  readonly kind: LineKind;
   /** Empty for a fault. */
   readonly server: string;
   /** The direction and the other side of a message, such as `-> n2:80`. */

@@ -1,6 +1,7 @@
 /** Turns the lines of a run into entries, which are shown or folded as a whole. */
 
 import type { Line } from '../line.ts';
+import { traitsOf } from '../line-kinds.ts';
 import { groupBy } from './group-by.ts';
 import { idsOf, wordsOf } from './words.ts';
 import type { Words } from './words.ts';
@@ -43,8 +44,8 @@ export function entriesOf(lines: readonly Line[], names: ReadonlySet<string>): r
   const entries: Entry[] = [];
   let period = 0;
   for (const line of lines) {
-    if (line.kind === 'fault') period += 1;
-    if (line.kind === 'fault' || line.kind === 'member') continue;
+    if (traitsOf[line.kind].isHeading) period += 1;
+    if (traitsOf[line.kind].isAlwaysShown) continue;
     const { connection } = line;
     const all = connections.get(connection) ?? [];
     if (connection === undefined || all.length > shortConnectionLines) {

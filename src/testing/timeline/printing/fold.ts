@@ -2,6 +2,7 @@
 
 import { lateMs, seconds } from '../line.ts';
 import type { Line } from '../line.ts';
+import { traitsOf } from '../line-kinds.ts';
 import { entriesOf } from './entries.ts';
 import type { Entry } from './entries.ts';
 import { groupBy } from './group-by.ts';
@@ -157,7 +158,7 @@ function isConstant(entries: readonly Entry[]): boolean {
 
 /** Only what was sent is compared. The answer to a repeated message may differ. */
 function describeRepeat({ kind, time }: Line): string {
-  return `${kind === 'message' ? 'the same was sent at' : 'same as at'} ${seconds(time)}`;
+  return `${traitsOf[kind].isSent ? 'the same was sent at' : 'same as at'} ${seconds(time)}`;
 }
 
 function describeOddity({ isUnusual, mark, repeats }: Entry): string {

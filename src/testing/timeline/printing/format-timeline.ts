@@ -3,6 +3,7 @@
 import { escaped } from '../../../model/option-error.ts';
 import { seconds } from '../line.ts';
 import type { Line } from '../line.ts';
+import { traitsOf } from '../line-kinds.ts';
 import type { Run } from '../run.ts';
 import { spaced } from '../shown-text.ts';
 import type { Timeline } from '../timeline.ts';
@@ -45,14 +46,16 @@ export function formatTimeline({ onlyRun: run, totals }: Timeline, selection: Se
 /** An attempt to connect needs no line if the request that waits for it has one. */
 function worthShowing(lines: readonly Line[]): readonly Line[] {
   const placeOf = ({ time, server, peer }: Line): string => `${time} ${server} ${peer}`;
-  const waits = new Set(lines.filter(({ kind }) => kind === 'wait').map(placeOf));
-  return lines.filter(
-    (line) => line.isHidden !== true && !(line.kind === 'connect' && waits.has(placeOf(line))),
-  );
+  const places = new Set(lines.map((line) => `${line.kind} ${placeOf(line)}`));
+  return lines.filter((line) => {
+    const { replacedBy } = traitsOf[line.kind];
+    const isReplaced = replacedBy !== undefined && places.has(`${replacedBy} ${placeOf(line)}`);
+    return line.isHidden !== true && !isReplaced;
+  });
 }
 
 function matches({ kind, text, outcome }: Line, only: RegExp): boolean {
-  if (kind === 'fault' || kind === 'member') return true;
+  if (traitsOf[kind].isAlwaysShown) return true;
   const { text: result = '', answer = '' } = outcome?.() ?? {};
   // Unlike `test`, `search` keeps no position in a global pattern.
   return [text, result, answer].some((part) => part !== '' && part.search(only) >= 0);
@@ -63,7 +66,7 @@ function joinLearners(rows: readonly Row[]): readonly Row[] {
   const joined: { readonly line: Line; readonly notes: string[] }[] = [];
   let open = new Map<string, (typeof joined)[number]>();
   for (const { line, notes } of rows) {
-    const isLearned = (line.kind === 'member' || line.kind === 'state') && notes.length === 0;
+    const isLearned = traitsOf[line.kind].isShared && notes.length === 0;
     if (!isLearned) open = new Map();
     const earlier = open.get(line.text);
     const isTogether = earlier !== undefined && line.time - earlier.line.time < togetherMs;
@@ -79,9 +82,9 @@ function joinLearners(rows: readonly Row[]): readonly Row[] {
 }
 
 function formatRow({ line, notes }: Row, width: number): string {
-  if (line.kind === 'fault') return formatMark(line.time, line.text);
-  const { time, server, peer, connection, text } = line;
-  const marker = line.kind === 'log' ? '|' : peer;
+  const { isHeading, marker = line.peer } = traitsOf[line.kind];
+  if (isHeading) return formatMark(line.time, line.text);
+  const { time, server, connection, text } = line;
   const number = connection === undefined ? '' : `#${connection}`;
   const outcome = line.outcome?.().text ?? '';
   const columns = [formatTime(time), server.padEnd(width), spaced(marker, number, text)];
