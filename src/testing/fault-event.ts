@@ -2,6 +2,7 @@
 
 import type { DownReason } from './machine/node-view.ts';
 import type { LinkConditions, Protocol } from './network/link.ts';
+import type { Reset } from './schedules/fault.ts';
 
 /** The traffic from some nodes to others. `undefined` means all nodes. */
 export interface Links {
@@ -20,4 +21,6 @@ export type FaultEvent =
   | (Links & { readonly kind: 'link'; readonly change: Partial<LinkConditions> })
   /** Some rules for links have been removed. `hadCut` tells whether one of them blocked traffic. */
   | { readonly kind: 'heal'; readonly hadCut: boolean }
-  | { readonly kind: 'reject' | 'reject-end'; readonly nodes: readonly string[] };
+  | { readonly kind: 'reject' | 'reject-end'; readonly nodes: readonly string[] }
+  /** A reset that has waited for a message strikes with the same object `reset`. */
+  | { readonly kind: 'reset-waits' | 'reset'; readonly reset: Reset };

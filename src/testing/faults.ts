@@ -4,9 +4,12 @@ import type { Cluster } from './cluster.ts';
 import type { FaultEvent } from './fault-event.ts';
 import type { LinkConditions, LinkRule, Protocol } from './network/link.ts';
 import { FolkmootError } from '../model/error.ts';
+import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
 import { linkRulesMax } from './network/network.ts';
 import type { SimulatedNode } from './machine/simulated-node.ts';
+import type { ResetMoment } from './schedules/fault.ts';
+import type { Resets } from './servers/tcp/resets.ts';
 
 /** Which traffic a cut drops. By default, it drops UDP and TCP in both directions. */
 export interface CutOptions {
@@ -16,15 +19,24 @@ export interface CutOptions {
   readonly isOneWay?: boolean;
 }
 
+/** When `faults.reset` strikes. */
+export interface ResetOptions {
+  /** Lets the reset wait for the next message, until `clearLinks` or `settle` is called. Default: it strikes at once. */
+  readonly after?: ResetMoment | undefined;
+}
+
 /** Injects network faults, process pauses and clock errors. Available as `faults` on a simulation or test cluster. */
 export class Faults {
   readonly #cluster: Cluster;
   readonly #node: (id: string) => SimulatedNode;
+  /** `undefined` if no server has simulated connections. */
+  readonly #resets: Resets | undefined;
 
   /** Only the simulation calls this constructor. */
-  constructor(cluster: Cluster, node: (id: string) => SimulatedNode) {
+  constructor(cluster: Cluster, node: (id: string) => SimulatedNode, resets?: Resets) {
     this.#cluster = cluster;
     this.#node = node;
+    this.#resets = resets;
   }
 
   /** Changes the default network conditions. Rules for individual links still override these defaults. */
@@ -38,9 +50,7 @@ export class Faults {
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
     const isOneWay = options.isOneWay === true;
-    for (const ids of [from, to]) {
-      if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
-    }
+    for (const ids of [from, to]) demandList(ids);
     this.#addRule(from, to, protocol, { isBlocked: true });
     if (!isOneWay) this.#addRule(to, from, protocol, { isBlocked: true });
     this.#report({ kind: 'cut', from, to, protocol, isOneWay });
@@ -83,6 +93,22 @@ export class Faults {
     cluster.schedule({ kind: 'plan', run, time: cluster.now + forMs });
   }
 
+  /**
+   * Ends the open connections between the code of these servers and that of any other, as a proxy or a NAT does. Both
+   * ends get `ECONNRESET`, and data on its way is lost. New connections work at once, and gossip is not disturbed.
+   * Throws `ERR_OPTION` for an unknown name or option.
+   */
+  reset(ids: readonly string[], options: ResetOptions = {}): void {
+    demandList(ids);
+    refuseUnknown('', options, ['after']);
+    const { after } = options;
+    if (after !== undefined && !['send', 'read'].includes(after)) {
+      throw optionError('after', after, 'Give send or read.');
+    }
+    const nodes = ids.map((id) => this.#node(id).id);
+    this.#resets?.add({ nodes, ...(after && { after }) });
+  }
+
   /** Removes all partitions. Other changes to the network conditions stay in effect. */
   heal(): void {
     const removed = this.#removeRules(isCut);
@@ -90,8 +116,9 @@ export class Faults {
     if (removed.length > 0) this.#report({ kind: 'heal', hadCut: true });
   }
 
-  /** Removes all rules for individual links, including partitions. */
+  /** Removes all rules for individual links, including partitions, and the resets that wait for a message. */
   clearLinks(): void {
+    this.#resets?.cancel();
     const removed = this.#removeRules(() => true);
     this.#trace('heal', 'all links');
     if (removed.length > 0) this.#report({ kind: 'heal', hadCut: removed.some(isCut) });
@@ -180,6 +207,10 @@ export class Faults {
   #report(event: FaultEvent): void {
     this.#cluster.onFault?.(event);
   }
+}
+
+function demandList(ids: readonly string[]): void {
+  if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
 }
 
 function isCut(rule: LinkRule): boolean {

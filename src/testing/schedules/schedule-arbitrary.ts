@@ -34,7 +34,7 @@ export class ScheduleArbitrary extends fc.Arbitrary<Schedule> {
       random: () => source.nextInt(0, 2 ** 30 - 1) / 2 ** 30,
       request: () => requests.generate(source, noBias).value,
     };
-    const steps = drawSteps(new FaultModel(nodes, limits.runningMin), dice, limits);
+    const steps = drawSteps(new FaultModel(nodes, limits), dice, limits);
     return new fc.Value(new Schedule({ nodes, seed, steps }), undefined);
   }
 

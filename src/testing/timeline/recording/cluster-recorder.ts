@@ -22,6 +22,7 @@ export class ClusterRecorder {
   readonly #shared: SharedRecorders;
 
   constructor(run: Run, cluster: Cluster) {
+    run.healthyFlightMsMax = cluster.network.conditions.delay.maxMs;
     this.faults = new FaultRecorder(run, cluster);
     this.#shared = {
       run,

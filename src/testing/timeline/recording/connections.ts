@@ -3,7 +3,7 @@
 import type { Run } from '../run.ts';
 import { Connection } from './connection.ts';
 import type { SocketRecorder } from './connection.ts';
-import type { Route } from './delivery.ts';
+import type { Route, Way } from './delivery.ts';
 import type { Endpoints } from './wire.ts';
 import { Wire } from './wire.ts';
 
@@ -20,14 +20,14 @@ export class Connections {
 
   open(endpoints: Endpoints, clientPort: number): SocketRecorder {
     const { client, acceptor, port } = endpoints;
-    const routes = {
-      client: this.#route(client, acceptor, `to ${port}`),
-      acceptor: this.#route(acceptor, client, `from ${port}`),
+    const ways = {
+      client: this.#way(client, acceptor, `to ${port}`),
+      acceptor: this.#way(acceptor, client, `from ${port}`),
     };
     const wire = new Wire({
       run: this.#run,
       endpoints,
-      routes,
+      ways,
       nextNumber: () => (this.#numbered += 1),
     });
     const connection = new Connection(this.#run, wire);
@@ -41,10 +41,10 @@ export class Connections {
     return connection?.recorderOf('acceptor');
   }
 
-  #route(from: string, to: string, way: string): Route {
-    const key = `${from}\n${to}\n${way}`;
+  #way(from: string, to: string, port: string): Way {
+    const key = `${from}\n${to}\n${port}`;
     const route = this.#routes.get(key) ?? { from, to };
     this.#routes.set(key, route);
-    return route;
+    return { route, openedAt: this.#run.now, isBroken: false };
   }
 }

@@ -12,20 +12,32 @@ export interface Route {
   newest?: Line;
 }
 
+/** One direction of one connection. */
+export interface Way {
+  readonly route: Route;
+  /** When the client began to connect. */
+  readonly openedAt: number;
+  /** Whether the receiver has got an error of the connection, so that nothing more arrives. */
+  isBroken: boolean;
+}
+
+/** What the steps within a machine and the rounding of times can add to a flight. */
+const slackMs = 0.5;
+
 export class Delivery {
   readonly line: Line;
   /** Why the message has never left its server. */
   failure: string | undefined;
   readonly #run: Run;
-  readonly #route: Route;
+  readonly #way: Way;
   readonly #faultsBefore: number;
   #arrivedAt: number | undefined;
   #hasArrivalLine = false;
 
-  constructor(run: Run, route: Route, line: Line) {
+  constructor(run: Run, way: Way, line: Line) {
     this.line = line;
     this.#run = run;
-    this.#route = route;
+    this.#way = way;
     this.#faultsBefore = run.faults;
   }
 
@@ -42,10 +54,11 @@ export class Delivery {
     if (this.hasArrived) return;
     this.#arrivedAt = this.#run.now;
     const { line } = this;
-    const { newest } = this.#route;
+    const { route } = this.#way;
+    const { newest } = route;
     const isOvertaken = newest !== undefined && newest.time > line.time;
-    if (!isOvertaken) this.#route.newest = line;
-    if (isOvertaken && newest.text !== line.text) {
+    if (!isOvertaken) route.newest = line;
+    if (isOvertaken && newest.text !== line.text && this.#isDelayedByFault()) {
       this.#addArrival(`arrives after the message of ${seconds(newest.time)}`, newest);
     } else if (this.isLate && this.#run.faults > this.#faultsBefore) {
       this.#addArrival('arrives only now');
@@ -58,13 +71,20 @@ export class Delivery {
       return { text: pattern, pattern: pattern.replaceAll(/\d+/g, ''), isUnusual: true };
     }
     if (this.#arrivedAt === undefined) {
-      if (this.#run.now - this.line.time < lateMs) return cutShort;
+      if (!this.#way.isBroken && this.#run.now - this.line.time < lateMs) return cutShort;
       return { text: 'never arrived', pattern: 'never arrived', isUnusual: true };
     }
     if (!this.isLate) return { text: '', pattern: '' };
     const text = `arrived ${duration(this.#arrivedAt - this.line.time)} later`;
     if (this.#hasArrivalLine) return { text, pattern: 'held up', isUnusual: true };
     return { text, pattern: 'late' };
+  }
+
+  /** Connections overtake each other on a healthy network too, above all while one of them waits for its handshake. */
+  #isDelayedByFault(): boolean {
+    const { now, faults, healthyFlightMsMax: flightMs } = this.#run;
+    const leavesAt = Math.max(this.line.time, this.#way.openedAt + 2 * flightMs);
+    return faults > 0 && now > leavesAt + flightMs + slackMs;
   }
 
   #addArrival(how: string, newer?: Line): void {
@@ -74,8 +94,8 @@ export class Delivery {
     const pattern = newer === undefined ? 'held up' : 'overtaken';
     this.#run.add({
       kind: 'message',
-      server: this.#route.to,
-      peer: `<- ${this.#route.from}`,
+      server: this.#way.route.to,
+      peer: `<- ${this.#way.route.from}`,
       connection: line.connection,
       text: line.text,
       outcome: () => ({ text, pattern, isUnusual: true }),

@@ -3,7 +3,7 @@
 import type { Line, Outcome } from '../line.ts';
 import type { Run } from '../run.ts';
 import { Delivery } from './delivery.ts';
-import type { Route } from './delivery.ts';
+import type { Way } from './delivery.ts';
 import { HttpCall } from './http-call.ts';
 import type { HttpHead } from './http-reader.ts';
 
@@ -27,7 +27,7 @@ interface WireParts {
   readonly run: Run;
   readonly endpoints: Endpoints;
   /** By the side that sends. */
-  readonly routes: Readonly<Record<Side, Route>>;
+  readonly ways: Readonly<Record<Side, Way>>;
   readonly nextNumber: () => number;
 }
 
@@ -48,6 +48,11 @@ export class Wire {
   get isBetweenServers(): boolean {
     const { client, acceptor } = this.#parts.endpoints;
     return client !== acceptor;
+  }
+
+  /** Called when nothing more that `sender` has sent can arrive. */
+  break(sender: Side): void {
+    this.#parts.ways[sender].isBroken = true;
   }
 
   addAttempt(outcome: () => Outcome): Line {
@@ -77,7 +82,7 @@ export class Wire {
 
   /** Adds a line for something that a side sends, without counting it. */
   addDelivery(side: Side, text: string): Delivery {
-    const { run, endpoints, routes } = this.#parts;
+    const { run, endpoints, ways } = this.#parts;
     const line = run.add({
       kind: 'message',
       server: endpoints[side],
@@ -86,7 +91,7 @@ export class Wire {
       text,
       outcome: (): Outcome => delivery.outcome(),
     });
-    const delivery = new Delivery(run, routes[side], line);
+    const delivery = new Delivery(run, ways[side], line);
     return delivery;
   }
 
@@ -101,8 +106,8 @@ export class Wire {
   }
 
   addCall(head: HttpHead): { readonly call: HttpCall; readonly sent: Sent } {
-    const { run, routes } = this.#parts;
-    const call = new HttpCall(run, routes.client, `-> ${this.#otherOf('client')}`, head);
+    const { run, ways } = this.#parts;
+    const call = new HttpCall(run, ways.client, `-> ${this.#otherOf('client')}`, head);
     if (head.isOwnCheck) run.omit('check');
     else this.#countSent('calls');
     return { call, sent: { delivery: call.request, arrive: () => this.#arrive(call.request) } };
