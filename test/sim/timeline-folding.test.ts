@@ -1,10 +1,12 @@
 /** A timeline folds what repeats, counts it, and keeps what is unusual. */
 
+import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { connect, createServer as createTcpServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 
 import { printTimeline, startCluster } from '../../src/testing/index.ts';
+import type { TimelineOptions } from '../../src/testing/index.ts';
 import { ignore, rowsOf, timelineOf } from '../support/simulation/timeline-of.ts';
 
 /** Runs one server for 100 s, which logs the result of `textOf` every second. */
@@ -131,6 +133,37 @@ describe('folding', () => {
     expect(printed).toContain('| finished job-42 ');
   });
 
+  const digestOf = (second: number): Buffer => createHash('sha256').update(`${second}`).digest();
+  const base64 = (second: number): string => digestOf(second).toString('base64url').slice(0, 7);
+  const base36 = (second: number): string =>
+    digestOf(second).readUInt32BE().toString(36).padStart(6, 'q').slice(-6);
+  /** As in the ids of Socket.IO, only the end varies. */
+  const clockLike = (second: number): string => `Pxyz${base64(second).slice(0, 3)}`;
+
+  it.each([base64, base36, clockLike])(
+    'takes letters and digits for ids, so that a gap shows (%#)',
+    async (idOf) => {
+      const textOf = (at: number): string => `["tick",${at < 50 ? at : at + 1},"${idOf(at)}"]`;
+      const logs = logsOf(await timelineOf(() => logEachSecond(textOf)));
+      expect(logs.map((log) => Number(/\d+/.exec(log)?.[0]))).toEqual([1, 49, 51, 101]);
+    },
+  );
+
+  it.each<[string, (second: number) => string, string]>([
+    ['among words with capitals', (at) => ['userJoin', 'userPing'][at % 2] ?? '', 'userLeft'],
+    ['with letters that no id has', (at) => `job-${at + 100}`, 'crashed'],
+    ['of another length', base64, 'failed'],
+    ['that is short', (at) => base36(at).slice(-4), 'lost'],
+    [
+      'among mostly plain words',
+      (at) => (at % 4 === 0 ? base36(at) : base36(at).replaceAll(/\d/g, 'x')),
+      'failed',
+    ],
+  ])('takes no word %s for an id', async (_, usual, word) => {
+    const textOf = (at: number): string => `got ${at === 50 ? word : usual(at)}`;
+    expect(logsOf(await timelineOf(() => logEachSecond(textOf)))).toContain(`got ${word}`);
+  });
+
   it('keeps each failed call and its retry', async () => {
     const printed = await timelineOf(() => callEachSecond((job) => job > 20 && job <= 50, 100));
     expect(printed.match(/n2:80 GET \/job-\d+ {2}=> 503/g)).toHaveLength(30);
@@ -204,5 +237,59 @@ describe('folding', () => {
     });
     const data = rowsOf(printed).flatMap((row) => row.match(/<.. ..>|ok/g) ?? []);
     expect(data).toEqual(['<01 01>', 'ok', '<00 02>', 'ok', '<00 28>', 'ok', '<01 29>', 'ok']);
+  });
+});
+
+describe("the end of a failed test's timeline", () => {
+  async function endOf(
+    message: string,
+    options: TimelineOptions = {},
+  ): Promise<string | undefined> {
+    let printed = '';
+    const test = async (): Promise<void> => {
+      const cluster = await startCluster({ nodes: ['n1', 'n2'] }, ({ name }) => {
+        let job = 0;
+        const work = (): void =>
+          console.log(
+            `${name} in room-1 has job-${(job += 1)} of /orders/${job + 500} at ${job + 100_000}`,
+          );
+        setInterval(work, name === 'n1' ? 1_000 : 10_000);
+      });
+      await cluster.run(20_000);
+      cluster.faults.jumpClock('n1', 777_777);
+      await cluster.run(100_000);
+      throw new Error(message);
+    };
+    await printTimeline(test, { ...options, print: (text) => (printed = text) }).catch(ignore);
+    return printed.split("\n\nThe test's error names ")[1];
+  }
+
+  it('has the lines of the id that the error names, and the faults', async () => {
+    expect(await endOf('job-4 has run twice')).toBe(
+      [
+        'job-4. These are its lines:',
+        '   4.000  n1  | n1 in room-1 has job-4 of /orders/504 at 100004',
+        '  20.500  == the clock of n1 changes: 777777 ms',
+        '  40.000  n2  | n2 in room-1 has job-4 of /orders/504 at 100004',
+      ].join('\n'),
+    );
+  });
+
+  it.each([
+    ['job-999 and job-7 differ from job-8.', 'job-7'],
+    ['room-1 lacks job-7', 'job-7'],
+    ['It fails on n2. It lacks job-7', 'job-7'],
+    ['+ \u001B[32mjob-7\u001B[39m', 'job-7'],
+    ['order 507 is lost', '507'],
+    ['100007 is lost', '100007'],
+    ['expected 507 to be 508', undefined],
+    ['507 !== 508', undefined],
+    ['the clock is wrong by 777777', undefined],
+  ])('for %j is about %s', async (message, id) => {
+    expect((await endOf(message))?.split('.')[0]).toBe(id);
+  });
+
+  it('has no such lines if the test asks for others', async () => {
+    expect(await endOf('job-4 has run twice', { only: /job-5 / })).toBeUndefined();
   });
 });

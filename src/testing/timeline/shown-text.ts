@@ -3,6 +3,7 @@
 import { Buffer, isUtf8 } from 'node:buffer';
 
 import { escaped } from '../../model/option-error.ts';
+import { hideSecrets } from './secrets.ts';
 
 /** Maximum number of characters that a timeline keeps of a log line or a message. */
 export const timelineCharactersMax = 200;
@@ -25,7 +26,7 @@ const embeddedText = /([ -~]{6,})/;
 
 export function shownText(text: string): string {
   // The copy lets go of a long text, which a slice would keep in memory.
-  const short = Buffer.from(clipped(text.replaceAll(colours, ''))).toString();
+  const short = Buffer.from(clipped(hideSecrets(text.replaceAll(colours, '')))).toString();
   return escaped(short.replaceAll('\r', String.raw`\r`).replaceAll('\n', String.raw`\n`));
 }
 
@@ -36,7 +37,8 @@ export function shownData(data: Uint8Array): string {
   if (text === undefined || control.test(text)) return shownBinary(bytes);
   // Bytes such as 0x0a alone would look like nothing.
   if (text.trim() === '') return shownBinary(bytes);
-  return shownText(text.replace(/\r?\n\r?\n$|\r?\n$/, ''));
+  // A header is known by its line break.
+  return shownText(hideSecrets(text).replace(/\r?\n\r?\n$|\r?\n$/, ''));
 }
 
 /** Joins the parts that are not empty. */
@@ -56,7 +58,8 @@ function shownBinary(bytes: Buffer): string {
   const parts: string[] = [];
   let hexLeft = hexBytes;
   let shownBytes = 0;
-  for (const part of bytes.toString('latin1', 0, timelineCharactersMax).split(embeddedText)) {
+  const whole = hideSecrets(bytes.toString('latin1'));
+  for (const part of whole.slice(0, timelineCharactersMax).split(embeddedText)) {
     if (embeddedText.test(part)) {
       parts.push(part);
       shownBytes += part.length;
@@ -68,7 +71,7 @@ function shownBinary(bytes: Buffer): string {
     shownBytes += start.length;
     if (start.length < part.length) break;
   }
-  if (shownBytes < bytes.length) parts.push(`${ellipsis}(${bytes.length} B in all)`);
+  if (shownBytes < whole.length) parts.push(`${ellipsis}(${bytes.length} B in all)`);
   return parts.join(' ');
 }
 

@@ -4,7 +4,7 @@ import type { Line } from '../line.ts';
 import { traitsOf } from '../line-kinds.ts';
 import { groupBy } from './group-by.ts';
 import { idsOf, wordsOf } from './words.ts';
-import type { Words } from './words.ts';
+import type { Vocabulary, Words } from './words.ts';
 
 /** A connection with more lines than this is a lasting one. */
 const shortConnectionLines = 6;
@@ -39,7 +39,7 @@ export interface Entry {
 }
 
 /** Faults and the changes of a member's status get no entry, because they are always shown. */
-export function entriesOf(lines: readonly Line[], names: ReadonlySet<string>): readonly Entry[] {
+export function entriesOf(lines: readonly Line[], vocabulary: Vocabulary): readonly Entry[] {
   const connections = groupBy(lines, ({ connection }) => connection);
   const entries: Entry[] = [];
   let period = 0;
@@ -49,9 +49,9 @@ export function entriesOf(lines: readonly Line[], names: ReadonlySet<string>): r
     const { connection } = line;
     const all = connections.get(connection) ?? [];
     if (connection === undefined || all.length > shortConnectionLines) {
-      entries.push({ ...describe(line, [line], names), period, lasting: connection });
+      entries.push({ ...describe(line, [line], vocabulary), period, lasting: connection });
     } else if (line === all[0]) {
-      entries.push({ ...describe(line, all, names), period, lasting: undefined });
+      entries.push({ ...describe(line, all, vocabulary), period, lasting: undefined });
     }
   }
   return entries;
@@ -60,15 +60,15 @@ export function entriesOf(lines: readonly Line[], names: ReadonlySet<string>): r
 function describe(
   first: Line,
   lines: readonly Line[],
-  names: ReadonlySet<string>,
+  vocabulary: Vocabulary,
 ): Omit<Entry, 'lasting' | 'period'> {
   const outcomes = lines.map((line) => line.outcome?.());
   const content = lines.map(({ text }, at) => `${text}\n${outcomes[at]?.answer ?? ''}`).join('\n');
-  const all = wordsOf(content, names);
+  const all = wordsOf(content, vocabulary);
   return {
     first,
     lines,
-    words: wordsOf(first.text, names),
+    words: wordsOf(first.text, vocabulary),
     content,
     values: all.values,
     ids: idsOf(all),

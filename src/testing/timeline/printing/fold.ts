@@ -10,14 +10,15 @@ import { markRepeats, repeatsMax } from './repeats.ts';
 import { streamsOf } from './streams.ts';
 import type { Stream } from './streams.ts';
 import { idsOf, wordsOf } from './words.ts';
+import type { Vocabulary } from './words.ts';
 
-const twoScreens = 100;
+export const twoScreens = 100;
 
 /** A value that more entries have than this does not name one thing. */
 const entriesOfOneId = 8;
 
 /** The message of an assertion can list a whole history. */
-const failureIdsTaken = 10;
+export const failureIdsTaken = 10;
 
 /**
  * - `routine` folds nothing that is unusual.
@@ -35,10 +36,10 @@ export interface Row {
 /** Folds as little as it must to fit a screen or two. What the text of `failure` names is never folded. */
 export function fold(
   lines: readonly Line[],
-  names: ReadonlySet<string>,
+  vocabulary: Vocabulary,
   failure: string,
 ): readonly Row[] {
-  const folder = new Folder(lines, names, failure);
+  const folder = new Folder(lines, vocabulary, failure);
   const routine = folder.rows('routine');
   if (routine.length <= twoScreens) return routine;
   const series = folder.rows('series');
@@ -55,13 +56,13 @@ class Folder {
   readonly #reactions: ReadonlyMap<Entry, Entry>;
   readonly #failureIds: readonly string[];
 
-  constructor(lines: readonly Line[], names: ReadonlySet<string>, failure: string) {
-    const entries = entriesOf(lines, names);
+  constructor(lines: readonly Line[], vocabulary: Vocabulary, failure: string) {
+    const entries = entriesOf(lines, vocabulary);
     markRepeats(entries);
     this.#lines = lines;
     this.#streams = streamsOf(entries);
     this.#reactions = reactionsIn(entries);
-    this.#failureIds = [...new Set(idsOf(wordsOf(failure, names)))].slice(0, failureIdsTaken);
+    this.#failureIds = [...new Set(idsOf(wordsOf(failure, vocabulary)))].slice(0, failureIdsTaken);
     for (const entry of entries) {
       for (const line of entry.lines) this.#entryOf.set(line, entry);
       for (const id of new Set(entry.ids)) {

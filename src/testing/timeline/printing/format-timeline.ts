@@ -10,6 +10,8 @@ import type { Timeline } from '../timeline.ts';
 import { fold } from './fold.ts';
 import type { Row } from './fold.ts';
 import { describeNotation, describeOmissions, describeTotals } from './footer.ts';
+import { linesMatching, subjectOf } from './selection.ts';
+import { vocabularyOf } from './vocabulary.ts';
 
 /** The servers that learn the same within this time share a row. */
 const togetherMs = 1_000;
@@ -26,19 +28,23 @@ export function formatTimeline({ onlyRun: run, totals }: Timeline, selection: Se
   if (run === undefined) return `${totals.runs} runs. ${describeTotals(totals)}`;
   const { only, failure } = selection;
   const lines = worthShowing(run.lines);
+  const contents = lines.flatMap(({ text, outcome }) => [text, outcome?.().answer ?? '']);
+  const vocabulary = vocabularyOf(contents, run.names);
   const rows =
-    only === undefined
-      ? fold(lines, new Set(run.names), failure)
-      : lines.filter((line) => matches(line, only)).map((line) => ({ line, notes: [] }));
+    only === undefined ? fold(lines, vocabulary, failure) : unfolded(linesMatching(lines, only));
   const why = only === undefined ? 'folded' : 'unmatched';
-  const width = run.names.reduce((widest, name) => Math.max(widest, name.length), 0);
   const texts = [
-    ...joinLearners(rows).map((row) => formatRow(row, width)),
+    ...formatRows(rows, run),
     ...describeEnd(run),
     ...describeNotation(rows),
     ...describeOmissions(run, { count: lines.length - rows.length, why }),
     describeTotals(totals),
   ];
+  const subject = only === undefined ? subjectOf(failure, lines, vocabulary) : undefined;
+  if (subject !== undefined) {
+    const title = `The test's error names ${subject.id}. These are its lines:`;
+    texts.push('', title, ...formatRows(unfolded(subject.lines), run));
+  }
   // The texts are escaped already, but the names of the servers are not.
   return texts.map(escaped).join('\n');
 }
@@ -54,11 +60,13 @@ function worthShowing(lines: readonly Line[]): readonly Line[] {
   });
 }
 
-function matches({ kind, text, outcome }: Line, only: RegExp): boolean {
-  if (traitsOf[kind].isAlwaysShown) return true;
-  const { text: result = '', answer = '' } = outcome?.() ?? {};
-  // Unlike `test`, `search` keeps no position in a global pattern.
-  return [text, result, answer].some((part) => part !== '' && part.search(only) >= 0);
+function unfolded(lines: readonly Line[]): readonly Row[] {
+  return lines.map((line) => ({ line, notes: [] }));
+}
+
+function formatRows(rows: readonly Row[], { names }: Run): readonly string[] {
+  const width = names.reduce((widest, name) => Math.max(widest, name.length), 0);
+  return joinLearners(rows).map((row) => formatRow(row, width));
 }
 
 /** Joins the rows in which one server after another learns the same. */

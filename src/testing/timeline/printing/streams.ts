@@ -73,7 +73,9 @@ function change(before = '', now = ''): number {
 /** Tells of each change whether it breaks the habit. Returns `undefined` if there is no habit. */
 function oddOnes(changes: readonly number[]): readonly boolean[] | undefined {
   const { item, share } = commonest(changes);
-  return share < habitShare ? undefined : changes.map((each) => !Object.is(each, item));
+  if (share < habitShare) return undefined;
+  // The digits in a random id mean nothing. Only its repetition does.
+  return changes.map((each) => (Number.isNaN(item) ? each === 0 : !Object.is(each, item)));
 }
 
 function stepsOf(entries: readonly Entry[]): readonly { before: Entry; entry: Entry }[] {

@@ -1,17 +1,24 @@
 /** Splits a text into what stays the same from message to message, and the values that vary. */
 
 /** Matches bytes in hex, or a word. A list of numbers is one word, so that its length does not matter. */
-const token = /<[\da-f]{2}(?: [\da-f]{2})*>|[\w.-]+(?:,\d[\w.-]*)*/g;
+export const token = /<[\da-f]{2}(?: [\da-f]{2})*>|[\w.-]+(?:,\d[\w.-]*)*/g;
+
+/** The words of a run whose spelling does not tell whether they are values. */
+export interface Vocabulary {
+  /** The name of a server is never a value, because it always matters which server a message names. */
+  readonly names: ReadonlySet<string>;
+  /** These are values even without a digit. */
+  readonly ids: ReadonlySet<string>;
+}
 
 export interface Words {
   /** The text with `#` in the place of each value. */
   readonly shape: string;
-  /** The words that have a digit, such as numbers and ids, and each byte, such as `<2a>`. */
+  /** The numbers, the ids, and each byte, such as `<2a>`. */
   readonly values: readonly string[];
 }
 
-/** The name of a server is never a value, because it always matters which server a message names. */
-export function wordsOf(text: string, names: ReadonlySet<string>): Words {
+export function wordsOf(text: string, { names, ids }: Vocabulary): Words {
   const values: string[] = [];
   const shape = text.replaceAll(token, (word) => {
     if (word.startsWith('<')) {
@@ -19,7 +26,8 @@ export function wordsOf(text: string, names: ReadonlySet<string>): Words {
       values.push(...bytes.map((byte) => `<${byte}>`));
       return `<${bytes.length}>`;
     }
-    if (!/\d/.test(word) || names.has(word)) return word;
+    const isValue = /\d/.test(word) || ids.has(word);
+    if (!isValue || names.has(word)) return word;
     values.push(word);
     return '#';
   });

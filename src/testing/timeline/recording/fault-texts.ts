@@ -17,7 +17,7 @@ export function describeCut(
     return text + describeProtocol(protocol);
   }
   const isInbound = isOneWay && from.length > to.length;
-  const way = isInbound ? 'to' : 'from';
+  const way: 'to' | 'from' = isInbound ? 'to' : 'from';
   const cut = { kind: 'cut', nodes: isInbound ? to : from, ...(isOneWay && { way }) } as const;
   return describeFault(cut) + describeProtocol(protocol);
 }

@@ -3,6 +3,7 @@
 import { Buffer } from 'node:buffer';
 
 import { ownCheckHeader } from '../../../model/check-kinds.ts';
+import { hideSecrets } from '../secrets.ts';
 import { shownText, spaced } from '../shown-text.ts';
 
 /** Node.js accepts no longer head of an HTTP message by default. */
@@ -73,7 +74,7 @@ export class HttpReader {
   #readHead(hasNoBody: boolean): HttpHead | undefined {
     const end = this.#unread.indexOf('\r\n\r\n');
     if (end < 0) return undefined;
-    const text = this.#take(end + 4).toString('utf8', 0, headBytes);
+    const text = hideSecrets(this.#take(end + 4).toString()).slice(0, headBytes);
     const [first = '', ...headers] = text.trim().split('\r\n');
     const [, status] = statusLine.exec(first) ?? [];
     const [, start = status ?? first] = requestLine.exec(`${first}\r\n`) ?? [];

@@ -1,0 +1,53 @@
+/** Finds the ids that have no digit. By its spelling alone, such an id cannot be told from a word like `userLeft`. */
+
+import { groupBy } from './group-by.ts';
+import { token } from './words.ts';
+import type { Vocabulary } from './words.ts';
+
+/** A place holds random ids if it has at least this many different ones of one length. */
+const idsOfOnePlaceMin = 8;
+
+/** Shorter words have the same length by chance too often. */
+const idLengthMin = 5;
+
+export function vocabularyOf(texts: readonly string[], names: readonly string[]): Vocabulary {
+  const places = [...wordsByPlace(new Set(texts)).values()];
+  return { names: new Set(names), ids: new Set(places.flatMap((words) => idsAmong([...words]))) };
+}
+
+/** A place is the shape of the text before a word, and the length of that word. */
+function wordsByPlace(texts: ReadonlySet<string>): ReadonlyMap<string, ReadonlySet<string>> {
+  const places = new Map<string, Set<string>>();
+  for (const text of texts) {
+    let shape = '';
+    let shapeEnd = 0;
+    for (const { 0: word, index: at } of text.matchAll(token)) {
+      shape += text.slice(shapeEnd, at);
+      shapeEnd = at + word.length;
+      if (word.length >= idLengthMin) {
+        const place = `${word.length} ${shape}`;
+        places.set(place, (places.get(place) ?? new Set<string>()).add(word));
+      }
+      shape += /\d/.test(word) || looksRandom(word) ? '#' : word;
+    }
+  }
+  return places;
+}
+
+/** A random id can look like a plain word. It then has only characters that the other ids of its place have too. */
+function idsAmong(words: readonly string[]): readonly string[] {
+  const groups = groupBy(words, looksRandom);
+  const [random = [], plain = []] = [groups.get(true), groups.get(false)];
+  if (random.length < Math.max(idsOfOnePlaceMin, plain.length)) return [];
+  const alphabet = new Set(random.join(''));
+  return [...random, ...plain.filter((word) => alphabetHas(alphabet, word))];
+}
+
+function alphabetHas(alphabet: ReadonlySet<string>, word: string): boolean {
+  return word.split('').every((character) => alphabet.has(character));
+}
+
+/** Whether a word mixes letters with digits, or has a capital within small letters. */
+function looksRandom(word: string): boolean {
+  return /\d/.test(word) ? /[a-z]/i.test(word) : /[a-z]/.test(word) && /.[A-Z]/.test(word);
+}
