@@ -138,7 +138,8 @@ describe('folding', () => {
   const base36 = (second: number): string =>
     digestOf(second).readUInt32BE().toString(36).padStart(6, 'q').slice(-6);
   /** As in the ids of Socket.IO, only the end varies. */
-  const clockLike = (second: number): string => `Pxyz${base64(second).slice(0, 3)}`;
+  const clockLike = (second: number): string =>
+    `Pxyz${second === 70 ? 'abc' : base64(second).slice(0, 3).replaceAll('c', 'C')}`;
 
   it.each([base64, base36, clockLike])(
     'takes letters and digits for ids, so that a gap shows (%#)',

@@ -34,17 +34,18 @@ function wordsByPlace(texts: ReadonlySet<string>): ReadonlyMap<string, ReadonlyS
   return places;
 }
 
-/** A random id can look like a plain word. It then has only characters that the other ids of its place have too. */
+/** A random id can look like a plain word. It then consists of the characters of the other ids in its place. */
 function idsAmong(words: readonly string[]): readonly string[] {
   const groups = groupBy(words, looksRandom);
   const [random = [], plain = []] = [groups.get(true), groups.get(false)];
   if (random.length < Math.max(idsOfOnePlaceMin, plain.length)) return [];
   const alphabet = new Set(random.join(''));
-  return [...random, ...plain.filter((word) => alphabetHas(alphabet, word))];
+  return [...random, ...plain.filter((word) => isWrittenIn(alphabet, word))];
 }
 
-function alphabetHas(alphabet: ReadonlySet<string>, word: string): boolean {
-  return word.split('').every((character) => alphabet.has(character));
+/** One character may be new, because the other ids are only a sample. */
+function isWrittenIn(alphabet: ReadonlySet<string>, word: string): boolean {
+  return word.split('').filter((character) => !alphabet.has(character)).length <= 1;
 }
 
 /** Whether a word mixes letters with digits, or has a capital within small letters. */

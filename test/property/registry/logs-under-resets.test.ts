@@ -1,0 +1,98 @@
+/** The logs of the examples lose and repeat no confirmed record while their connections break. */
+// @module-tag long
+
+import { createServer } from 'node:http';
+import type { RequestListener } from 'node:http';
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+
+import type { FolkmootNode } from '../../../src/index.ts';
+import { createRegistry } from '../../../src/registry/index.ts';
+import { schedules } from '../../../src/testing/fast-check.ts';
+import { startCluster } from '../../../src/testing/index.ts';
+import type { Schedule } from '../../../src/testing/index.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { tellLogStory } from './log-story.ts';
+
+interface Store {
+  read(offset: number): readonly { readonly id: string }[];
+}
+
+const load = (file: string): Promise<unknown> =>
+  import(new URL(`../../../examples/replicated-log/${file}`, import.meta.url).href);
+const { Store } = (await load('store.mjs')) as { Store: new () => Store };
+const { Replication } = (await load('replication.mjs')) as {
+  Replication: new (store: Store) => { addPeer(peer: object, signal: AbortSignal): void };
+};
+const { handlerOf } = (await load('http.mjs')) as {
+  handlerOf(this: void, parts: object): RequestListener;
+};
+
+/** The second mix lets a reset meet a connection that another fault holds up. */
+const mixes = [{ kinds: ['reset'] }, { kinds: ['reset', 'cut', 'pause', 'disturb'] }] as const;
+
+/** Puts the parts together as examples/replicated-log.mjs does. */
+async function startReplicatedLog(node: FolkmootNode): Promise<Store> {
+  const registry = await createRegistry(node);
+  const store = new Store();
+  const replication = new Replication(store);
+  registry.follow('log', (peer, signal) => replication.addPeer(peer, signal), { healthy: true });
+  await registry.serve('log', createServer(handlerOf({ registry, store, replication })).listen(80));
+  return store;
+}
+
+const logs = ['log-1', 'log-2', 'log-3'];
+
+/** Sends a record to one server after another, until one confirms it. */
+async function writeRecord(id: string): Promise<void> {
+  const init = { method: 'POST', headers: { 'idempotency-key': id }, body: id };
+  for (let attempt = Number(id); ; attempt += 1) {
+    const url = `http://${logs[attempt % logs.length]}/records`;
+    const response = await fetch(url, init).catch(() => undefined);
+    if (response?.status === 201) return;
+  }
+}
+
+async function checkReplicatedLog(schedule: Schedule): Promise<void> {
+  using cluster = await startCluster(schedule, (node) =>
+    node.name === 'writer' ? undefined : startReplicatedLog(node),
+  );
+  const writes: Promise<void>[] = [];
+  const timer = await cluster.call('writer', () =>
+    setInterval(() => writes.push(writeRecord(`${writes.length}`)), 1_000),
+  );
+  await cluster.run(1_000);
+  await cluster.play(schedule);
+  await cluster.settle({ quietMs: 0 });
+  await cluster.call('writer', () => clearInterval(timer));
+  await cluster.until(Promise.all(writes), { what: 'the confirmation of each record' });
+  const idsOf = (name: string) =>
+    cluster.apps
+      .get(name)
+      ?.read(0)
+      .map(({ id }) => Number(id)) ?? [];
+  await cluster.until(() => logs.every((name) => idsOf(name).length >= writes.length));
+  for (const name of logs)
+    expect(idsOf(name).toSorted((a, b) => a - b)).toEqual([...writes.keys()]);
+}
+
+it.each(mixes)(
+  'the replicated log has each record once on each server, after $kinds',
+  async (mix) => {
+    using _log = vi.spyOn(console, 'log').mockReturnValue();
+    using _error = vi.spyOn(console, 'error').mockReturnValue();
+    const drawn = schedules({ nodes: ['writer', ...logs], waitSecondsMax: 4, ...mix });
+    await fc.assert(fc.asyncProperty(drawn, checkReplicatedLog), { numRuns: cases(50) });
+  },
+);
+
+it.each(mixes)(
+  'the partitioned log has each confirmed record on three disks, after $kinds',
+  async (mix) => {
+    const drawn = schedules({ nodes: 4, waitSecondsMax: 4, ...mix });
+    const property = fc.asyncProperty(drawn, async (schedule) => {
+      expect(await tellLogStory(schedule, { count: 3 })).toBeGreaterThan(0);
+    });
+    await fc.assert(property, { numRuns: cases(50) });
+  },
+);
