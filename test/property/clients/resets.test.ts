@@ -66,7 +66,10 @@ async function serve(registry: Registry, name: string, handled: Map<string, stri
   const server = createServer(({ url = '' }, response) => {
     handled.set(url, [...(handled.get(url) ?? []), name]);
     // Some answers come at once, and some in two parts.
-    if (Math.random() < 0.5) return void response.end(url);
+    if (Math.random() < 0.5) {
+      response.end(url);
+      return;
+    }
     response.write('/');
     setTimeout(() => response.end(url.slice(1)), 20);
   });
@@ -100,10 +103,11 @@ async function play(schedule: Schedule, clientOf: (registry: Registry) => Client
   await cluster.run(3_000);
   await cluster.call('caller', () => clearInterval(timer));
   await cluster.run(100);
-  for (const { method, path, time, outcome } of calls) {
+  for (const { path, time, outcome } of calls) {
     expect(time < calmSince ? [path, 'ECONNRESET'] : [path]).toContain(outcome);
-    if (method === 'POST') expect(handled.get(path)?.length ?? 0).toBeLessThanOrEqual(1);
   }
+  const writes = calls.filter(({ method }) => method === 'POST');
+  expect(writes.filter(({ path }) => (handled.get(path)?.length ?? 0) > 1)).toEqual([]);
   return calls.filter(({ outcome }) => outcome === 'ECONNRESET').length;
 }
 
