@@ -29,7 +29,7 @@ async function start(options: Partial<TestClusterOptions> = {}) {
     await cluster.run(1_000);
     return seen.splice(0).toSorted();
   };
-  return { cluster, dial, soon };
+  return { cluster, dial, seen, soon };
 }
 
 describe.each([
@@ -66,12 +66,23 @@ describe.each([
     expect(await soon()).toEqual(['n1 ok', 'n2 second']);
   });
 
+  it('waits for the read of an answer too', async () => {
+    const { cluster, dial, seen, soon } = await start(options);
+    const send = await dial('n1', 'n2');
+    await send('ask');
+    await cluster.until(() => seen.includes('n2 ask'));
+    cluster.faults.reset(['n1'], { after: 'read' });
+    expect(await soon()).toEqual(['n1 ECONNRESET', 'n1 ok', 'n2 ECONNRESET', 'n2 ask']);
+  });
+
   it('lets a paused server read what has reached its machine', async () => {
     const { cluster, dial, soon } = await start(options);
     const send = await dial('n1', 'n2');
     cluster.faults.pause('n2', 1_500);
     await send('early');
     await cluster.run(10);
+    await send('still on its way');
+    await cluster.run(0.125);
     cluster.faults.reset(['n2']);
     expect(await soon()).toEqual(['n1 ECONNRESET']);
     // A message of the broken connection does not use this reset up.
@@ -159,6 +170,15 @@ describe('a reset', () => {
       expect(errors).toEqual(['ECONNRESET']);
     },
   );
+
+  it('does not reach the next connection of the same socket', async () => {
+    const { cluster, soon } = await start();
+    const { socket } = await cluster.call('n1', () => ({ socket: connect(7, 'n2') }));
+    await cluster.run(10);
+    cluster.faults.reset(['n1']);
+    await cluster.call('n1', () => socket.destroy().connect(7, 'n2', () => socket.write('again')));
+    expect(await soon()).toEqual(['n2 ECONNRESET', 'n2 again']);
+  });
 
   it('waits no longer once the cluster settles', async () => {
     const { cluster, dial, soon } = await start();

@@ -290,6 +290,16 @@ describe("the end of a failed test's timeline", () => {
     expect((await endOf(message))?.split('.')[0]).toBe(id);
   });
 
+  it('takes no time for the number of a record', async () => {
+    let printed = '';
+    const test = async (): Promise<void> => {
+      await logEachSecond((at) => `record ${at} took 7 ms`);
+      throw new Error('record 7 is lost');
+    };
+    await printTimeline(test, { print: (text) => (printed = text) }).catch(ignore);
+    expect(printed).toMatch(/its lines:\n +7\.000 {2}n1 {2}\| record 7 took 7 ms$/);
+  });
+
   it('has no such lines if the test asks for others', async () => {
     expect(await endOf('job-4 has run twice', { only: /job-5 / })).toBeUndefined();
   });

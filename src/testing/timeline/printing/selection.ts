@@ -37,9 +37,11 @@ function matches({ text, outcome }: Line, pattern: RegExp): boolean {
   return [text, result, answer].some((part) => part !== '' && part.search(pattern) >= 0);
 }
 
-/** The pattern of `job-4` matches neither `job-42` nor `job-4-1`, and that of `4` does not match `0.4`. */
+/** The pattern of `job-4` matches neither `job-42` nor `job-4-1`, and that of `4` neither `0.4` nor `4 ms`. */
 function patternOf(id: string): RegExp {
-  return new RegExp(String.raw`(?<!\w|\d[.-])${id.replaceAll('.', String.raw`\.`)}(?!\w|[.-]\d)`);
+  return new RegExp(
+    String.raw`(?<!\w|\d[.-])${id.replaceAll('.', String.raw`\.`)}(?!\w|[.-]\d| ms\b)`,
+  );
 }
 
 function isShortNumber(id: string): boolean {
