@@ -81,8 +81,6 @@ describe.each([
     cluster.faults.pause('n2', 1_500);
     await send('early');
     await cluster.run(10);
-    await send('still on its way');
-    await cluster.run(0.125);
     cluster.faults.reset(['n2']);
     expect(await soon()).toEqual(['n1 ECONNRESET']);
     // A message of the broken connection does not use this reset up.
@@ -92,6 +90,16 @@ describe.each([
       await dial('n1', 'n2')
     )('next');
     expect(await soon()).toContain('n1 ECONNRESET');
+  });
+
+  it('loses the data on its way to a paused server', async () => {
+    const { cluster, dial, soon } = await start(options);
+    const send = await dial('n1', 'n2');
+    cluster.faults.pause('n2', 500);
+    await send('lost');
+    await cluster.run(0.125);
+    cluster.faults.reset(['n2']);
+    expect(await soon()).toEqual(['n1 ECONNRESET', 'n2 ECONNRESET']);
   });
 
   it('loses the data that a cut holds up', async () => {
