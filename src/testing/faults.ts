@@ -1,11 +1,15 @@
 /** Injects faults into a simulation: network problems, wrong clocks and paused processes. */
 
 import type { Cluster } from './cluster.ts';
-import type { LinkConditions, Protocol } from './network/link.ts';
+import type { FaultEvent } from './fault-event.ts';
+import type { LinkConditions, LinkRule, Protocol } from './network/link.ts';
 import { FolkmootError } from '../model/error.ts';
+import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
 import { linkRulesMax } from './network/network.ts';
 import type { SimulatedNode } from './machine/simulated-node.ts';
+import type { ResetMoment } from './schedules/fault.ts';
+import type { Resets } from './servers/tcp/resets.ts';
 
 /** Which traffic a cut drops. By default, it drops UDP and TCP in both directions. */
 export interface CutOptions {
@@ -15,31 +19,41 @@ export interface CutOptions {
   readonly isOneWay?: boolean;
 }
 
+/** When `faults.reset` strikes. */
+export interface ResetOptions {
+  /** Lets the reset wait for the next message, until `clearLinks` or `settle` is called. Default: it strikes at once. */
+  readonly after?: ResetMoment | undefined;
+}
+
 /** Injects network faults, process pauses and clock errors. Available as `faults` on a simulation or test cluster. */
 export class Faults {
   readonly #cluster: Cluster;
   readonly #node: (id: string) => SimulatedNode;
+  /** `undefined` if no server has simulated connections. */
+  readonly #resets: Resets | undefined;
 
   /** Only the simulation calls this constructor. */
-  constructor(cluster: Cluster, node: (id: string) => SimulatedNode) {
+  constructor(cluster: Cluster, node: (id: string) => SimulatedNode, resets?: Resets) {
     this.#cluster = cluster;
     this.#node = node;
+    this.#resets = resets;
   }
 
   /** Changes the default network conditions. Rules for individual links still override these defaults. */
   network(conditions: Partial<LinkConditions>): void {
     this.#cluster.network.change(conditions);
     this.#trace('network', JSON.stringify(conditions));
+    this.#report({ kind: 'network', change: conditions });
   }
 
   /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
-    for (const ids of [from, to]) {
-      if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
-    }
+    const isOneWay = options.isOneWay === true;
+    for (const ids of [from, to]) demandList(ids);
     this.#addRule(from, to, protocol, { isBlocked: true });
-    if (options.isOneWay !== true) this.#addRule(to, from, protocol, { isBlocked: true });
+    if (!isOneWay) this.#addRule(to, from, protocol, { isBlocked: true });
+    this.#report({ kind: 'cut', from, to, protocol, isOneWay });
   }
 
   /** Blocks all traffic between these nodes and all other nodes that exist at this moment. */
@@ -57,6 +71,9 @@ export class Faults {
     protocol: Protocol = 'all',
   ): void {
     this.#addRule(from, to, protocol, conditions);
+    const links = { from, to, protocol };
+    if (conditions.isBlocked === true) this.#report({ kind: 'cut', ...links, isOneWay: true });
+    else this.#report({ kind: 'link', ...links, change: conditions });
   }
 
   /**
@@ -67,21 +84,44 @@ export class Faults {
     const cluster = this.#cluster;
     const conditions = { isRejected: true };
     this.#addRule(ids, undefined, 'tcp', conditions);
+    this.#report({ kind: 'reject', nodes: ids });
     for (const id of ids) cluster.resetTethers(this.#node(id));
-    const run = (): void => cluster.network.removeRules((rule) => rule.conditions === conditions);
+    const run = (): void => {
+      const removed = this.#removeRules((rule) => rule.conditions === conditions);
+      if (removed.length > 0) this.#report({ kind: 'reject-end', nodes: ids });
+    };
     cluster.schedule({ kind: 'plan', run, time: cluster.now + forMs });
+  }
+
+  /**
+   * Ends the open connections between the code of these servers and that of any other, as a proxy or a NAT does. Both
+   * ends get `ECONNRESET`, and data on its way is lost. New connections work at once, and gossip is not disturbed.
+   * Throws `ERR_OPTION` for an unknown name or option.
+   */
+  reset(ids: readonly string[], options: ResetOptions = {}): void {
+    demandList(ids);
+    refuseUnknown('', options, ['after']);
+    const { after } = options;
+    if (after !== undefined && !['send', 'read'].includes(after)) {
+      throw optionError('after', after, 'Give send or read.');
+    }
+    const nodes = ids.map((id) => this.#node(id).id);
+    this.#resets?.add({ nodes, ...(after && { after }) });
   }
 
   /** Removes all partitions. Other changes to the network conditions stay in effect. */
   heal(): void {
-    this.#cluster.network.removeRules((rule) => rule.conditions.isBlocked === true);
+    const removed = this.#removeRules(isCut);
     this.#trace('heal', '');
+    if (removed.length > 0) this.#report({ kind: 'heal', hadCut: true });
   }
 
-  /** Removes all rules for individual links, including partitions. */
+  /** Removes all rules for individual links, including partitions, and the resets that wait for a message. */
   clearLinks(): void {
-    this.#cluster.network.removeRules(() => true);
+    this.#resets?.cancel();
+    const removed = this.#removeRules(() => true);
     this.#trace('heal', 'all links');
+    if (removed.length > 0) this.#report({ kind: 'heal', hadCut: removed.some(isCut) });
   }
 
   /**
@@ -108,6 +148,7 @@ export class Faults {
   jumpClock(id: string, byMs: number): void {
     const node = this.#node(id);
     this.#cluster.trace.add(this.#cluster.now, id, 'clock', `${byMs} ms`);
+    this.#report({ kind: 'clock-jump', node: id, byMs });
     node.clock.jump(byMs, this.#cluster.now);
     node.rearm();
   }
@@ -125,6 +166,7 @@ export class Faults {
     }
     const node = this.#node(id);
     this.#cluster.trace.add(this.#cluster.now, id, 'clock', `rate ${rate}`);
+    this.#report({ kind: 'clock-rate', node: id, rate });
     node.clock.setRate(rate, this.#cluster.now);
     node.rearm();
   }
@@ -146,6 +188,14 @@ export class Faults {
     this.#trace('link', `${names(from)} -> ${names(to)} ${protocol} ${JSON.stringify(conditions)}`);
   }
 
+  /** Returns the rules that it has removed. */
+  #removeRules(isGone: (rule: LinkRule) => boolean): readonly LinkRule[] {
+    const { network } = this.#cluster;
+    const removed = network.rules.filter(isGone);
+    network.removeRules(isGone);
+    return removed;
+  }
+
   #indexes(ids: readonly string[] | undefined): ReadonlySet<number> | undefined {
     return ids === undefined ? undefined : new Set(ids.map((id) => this.#node(id).index));
   }
@@ -153,4 +203,16 @@ export class Faults {
   #trace(action: string, detail: string): void {
     this.#cluster.trace.add(this.#cluster.now, '*', action, detail);
   }
+
+  #report(event: FaultEvent): void {
+    this.#cluster.onFault?.(event);
+  }
+}
+
+function demandList(ids: readonly string[]): void {
+  if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
+}
+
+function isCut(rule: LinkRule): boolean {
+  return rule.conditions.isBlocked === true;
 }

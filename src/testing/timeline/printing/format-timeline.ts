@@ -3,12 +3,15 @@
 import { escaped } from '../../../model/option-error.ts';
 import { seconds } from '../line.ts';
 import type { Line } from '../line.ts';
+import { traitsOf } from '../line-kinds.ts';
 import type { Run } from '../run.ts';
 import { spaced } from '../shown-text.ts';
 import type { Timeline } from '../timeline.ts';
 import { fold } from './fold.ts';
 import type { Row } from './fold.ts';
 import { describeNotation, describeOmissions, describeTotals } from './footer.ts';
+import { linesMatching, subjectOf } from './selection.ts';
+import { vocabularyOf } from './vocabulary.ts';
 
 /** The servers that learn the same within this time share a row. */
 const togetherMs = 1_000;
@@ -25,19 +28,23 @@ export function formatTimeline({ onlyRun: run, totals }: Timeline, selection: Se
   if (run === undefined) return `${totals.runs} runs. ${describeTotals(totals)}`;
   const { only, failure } = selection;
   const lines = worthShowing(run.lines);
+  const contents = lines.flatMap(({ text, outcome }) => [text, outcome?.().answer ?? '']);
+  const vocabulary = vocabularyOf(contents, run.names);
   const rows =
-    only === undefined
-      ? fold(lines, new Set(run.names), failure)
-      : lines.filter((line) => matches(line, only)).map((line) => ({ line, notes: [] }));
+    only === undefined ? fold(lines, vocabulary, failure) : unfolded(linesMatching(lines, only));
   const why = only === undefined ? 'folded' : 'unmatched';
-  const width = run.names.reduce((widest, name) => Math.max(widest, name.length), 0);
   const texts = [
-    ...joinLearners(rows).map((row) => formatRow(row, width)),
+    ...formatRows(rows, run),
     ...describeEnd(run),
     ...describeNotation(rows),
     ...describeOmissions(run, { count: lines.length - rows.length, why }),
     describeTotals(totals),
   ];
+  const subject = only === undefined ? subjectOf(failure, lines, vocabulary) : undefined;
+  if (subject !== undefined) {
+    const title = `The test's error names ${subject.id}. These are its lines:`;
+    texts.push('', title, ...formatRows(unfolded(subject.lines), run));
+  }
   // The texts are escaped already, but the names of the servers are not.
   return texts.map(escaped).join('\n');
 }
@@ -45,17 +52,21 @@ export function formatTimeline({ onlyRun: run, totals }: Timeline, selection: Se
 /** An attempt to connect needs no line if the request that waits for it has one. */
 function worthShowing(lines: readonly Line[]): readonly Line[] {
   const placeOf = ({ time, server, peer }: Line): string => `${time} ${server} ${peer}`;
-  const waits = new Set(lines.filter(({ kind }) => kind === 'wait').map(placeOf));
-  return lines.filter(
-    (line) => line.isHidden !== true && !(line.kind === 'connect' && waits.has(placeOf(line))),
-  );
+  const places = new Set(lines.map((line) => `${line.kind} ${placeOf(line)}`));
+  return lines.filter((line) => {
+    const { replacedBy } = traitsOf[line.kind];
+    const isReplaced = replacedBy !== undefined && places.has(`${replacedBy} ${placeOf(line)}`);
+    return line.isHidden !== true && !isReplaced;
+  });
 }
 
-function matches({ kind, text, outcome }: Line, only: RegExp): boolean {
-  if (kind === 'fault' || kind === 'member') return true;
-  const { text: result = '', answer = '' } = outcome?.() ?? {};
-  // Unlike `test`, `search` keeps no position in a global pattern.
-  return [text, result, answer].some((part) => part !== '' && part.search(only) >= 0);
+function unfolded(lines: readonly Line[]): readonly Row[] {
+  return lines.map((line) => ({ line, notes: [] }));
+}
+
+function formatRows(rows: readonly Row[], { names }: Run): readonly string[] {
+  const width = names.reduce((widest, name) => Math.max(widest, name.length), 0);
+  return joinLearners(rows).map((row) => formatRow(row, width));
 }
 
 /** Joins the rows in which one server after another learns the same. */
@@ -63,7 +74,7 @@ function joinLearners(rows: readonly Row[]): readonly Row[] {
   const joined: { readonly line: Line; readonly notes: string[] }[] = [];
   let open = new Map<string, (typeof joined)[number]>();
   for (const { line, notes } of rows) {
-    const isLearned = (line.kind === 'member' || line.kind === 'state') && notes.length === 0;
+    const isLearned = traitsOf[line.kind].isShared && notes.length === 0;
     if (!isLearned) open = new Map();
     const earlier = open.get(line.text);
     const isTogether = earlier !== undefined && line.time - earlier.line.time < togetherMs;
@@ -79,9 +90,9 @@ function joinLearners(rows: readonly Row[]): readonly Row[] {
 }
 
 function formatRow({ line, notes }: Row, width: number): string {
-  if (line.kind === 'fault') return formatMark(line.time, line.text);
-  const { time, server, peer, connection, text } = line;
-  const marker = line.kind === 'log' ? '|' : peer;
+  const { isHeading, marker = line.peer } = traitsOf[line.kind];
+  if (isHeading) return formatMark(line.time, line.text);
+  const { time, server, connection, text } = line;
   const number = connection === undefined ? '' : `#${connection}`;
   const outcome = line.outcome?.().text ?? '';
   const columns = [formatTime(time), server.padEnd(width), spaced(marker, number, text)];
