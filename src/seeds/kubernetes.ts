@@ -1,6 +1,7 @@
 /** The seed source `provider=k8s`, which finds pods by a selector. The syntax follows HashiCorp's go-discover. */
 
 import { booleanOf } from '../model/boolean-text.ts';
+import type { NoFields } from '../model/every-field.ts';
 import { optionError } from '../model/option-error.ts';
 import { checked, matching, parseOptions, string } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
@@ -54,15 +55,14 @@ export function kubernetesSource(
   refuseKubeconfig(settings.get('kubeconfig') ?? '');
   const given = Object.fromEntries([...settings].filter(([key]) => key !== 'kubeconfig'));
   const values = parseOptions(keys, given, 'k8s');
+  const { namespace, label_selector, field_selector, host_network, port, ...uncopied } = values;
+  void (uncopied satisfies NoFields);
   const query = {
-    namespace: values.namespace || undefined,
-    labelSelector: values.label_selector,
-    fieldSelector: values.field_selector,
+    namespace: namespace || undefined,
+    labelSelector: label_selector,
+    fieldSelector: field_selector,
   };
-  const choice = {
-    isHostNetwork: booleanOf(values.host_network) === true,
-    port: parsePort(values.port),
-  };
+  const choice = { isHostNetwork: booleanOf(host_network) === true, port: parsePort(port) };
   const retryAfter = new RetryAfter(processNow);
   return async (signal) => {
     const seeds = new Set<string>();

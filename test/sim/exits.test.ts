@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { Deferred } from '../../src/model/deferred.ts';
 import { startCluster } from '../../src/testing/index.ts';
+import { timelineOf } from '../support/simulation/timeline-of.ts';
 
 const exit = (): never => process.exit(0);
 
@@ -99,6 +100,15 @@ it.each([
   const run = cluster.run(10_000).then(() => 'goes on', String);
   expect(await run).toMatch(outcome);
   expect(cluster.isRunning('n1')).toBe(false);
+});
+
+it('a timeline tells an exit from a crash', async () => {
+  const printed = await timelineOf(async () => {
+    const cluster = await startCluster({ nodes: 2 }, () => undefined);
+    await cluster.call('n1', exit);
+    cluster.crash('n2');
+  });
+  expect(printed.match(/== n\d.*/g)).toEqual(['== n1 exits', '== n2 crashes']);
 });
 
 it('a stub that the test has written gets the call', async () => {

@@ -71,12 +71,22 @@ export const programs = {
     return (await write) instanceof Error;
   },
 
+  'large writes of a socket that does not read, after its peer has closed': async () => {
+    const { client, peer } = await pair();
+    for (let part = 0; part < 3; part += 1) peer.write(Buffer.alloc(100_000));
+    await event(client, 'readable');
+    await event(peer.resetAndDestroy(), 'close');
+    // By the end of another connection's handshake, the reset has arrived.
+    await pair();
+    return (await blockedWrite(client)) instanceof Error;
+  },
+
   'a socket that connects again after a refusal and after an end': async () => {
     const server = createServer((peer) => peer.once('data', (data) => peer.end(data)));
     const port = await portOf(server);
     const seen = [];
     const socket = connect(await closedPort(), host);
-    socket.on('error', ({ code }) => seen.push(code)).on('data', (data) => seen.push(`${data}`));
+    socket.on('error', ({ code }) => seen.push(code)).on('data', (data) => seen.push(String(data)));
     for (const text of ['first', 'second']) {
       await event(socket, 'close');
       socket.connect(port, host, () => socket.write(text));

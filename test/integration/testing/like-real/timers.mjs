@@ -6,9 +6,7 @@ export const programs = {
   'invalid arguments of timers': () =>
     Promise.all(
       [
-        () => setTimeout('no function', 1),
-        () => setInterval(undefined, 1),
-        () => setImmediate({}),
+        ...[setTimeout, setInterval, setImmediate].map((start) => () => start('no function')),
         () => setTimeout(ignore, 1n),
         () => timers.setTimeout('1'),
         () => timers.setTimeout(1, 'value', 'no options'),

@@ -9,7 +9,7 @@ export function defineExitChecks(test) {
   test('the exit code 0 ends only its server, which can restart', async () => {
     const seen = [];
     const cluster = await startCluster({ nodes: 2 }, (node) => {
-      node.closed.then(() => {
+      void node.closed.then(() => {
         process.exit(0);
         seen.push('the next line');
       });
@@ -30,7 +30,7 @@ export function defineExitChecks(test) {
     let open;
     const gate = new Promise((resolve) => (open = resolve));
     const cluster = await startCluster({ nodes: 2 }, (node) => {
-      if (node.name === 'n2') gate.then(() => process.exit(0));
+      if (node.name === 'n2') void gate.then(() => process.exit(0));
     });
     // By then, the simulator has given all globals back.
     await sleep(100);
