@@ -4,6 +4,7 @@ import { connect, createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { Deferred } from '../../src/model/deferred.ts';
+import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { timelineOf } from '../support/simulation/timeline-of.ts';
 
@@ -42,6 +43,16 @@ it('a server can exit at its start, in an action, and during a graceful stop', a
   await cluster.play({ steps: [{ kind: 'do', node: 'n2', what: 'exit' }] }, { exit });
   await cluster.stop('n3');
   expect(cluster.apps.size).toBe(0);
+});
+
+it('a server can exit in a function that its graceful stop calls', async () => {
+  using cluster = await startCluster({ nodes: 1 }, async (node) => {
+    const registry = await createRegistry(node);
+    await registry.serve('web', Object.assign(createServer().listen(80), { close: exit }));
+  });
+  await cluster.stop('n1');
+  await cluster.run(1_000);
+  expect(cluster.isRunning('n1')).toBe(false);
 });
 
 it.each([1, 130, '2'])('the code %j fails the run', async (code) => {

@@ -84,7 +84,7 @@ function end(caller: VirtualProcess, code: number): never {
   if (caller.isOver) throw exit;
   // This keeps the globals replaced until the error has been caught or dropped.
   caller.world.running();
-  const handled = handledError(caller);
+  const handled = handledError();
   if (handled !== undefined) failRun(caller, handled.error);
   else if (code !== 0) failRun(caller, new Error(`it called process.exit(${code})`));
   caller.exit();

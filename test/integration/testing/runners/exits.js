@@ -1,6 +1,7 @@
 /** What every runner must do when a simulated server calls `process.exit`. */
 
 import assert from 'node:assert/strict';
+import { exit } from 'node:process';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from 'folkmoot/testing';
@@ -19,6 +20,11 @@ export function defineExitChecks(test) {
     cluster.restart('n2');
     await cluster.settle();
     assert.equal(cluster.apps.size, 2);
+  });
+
+  test('the exit that a module has imported by name ends only its server', async () => {
+    const cluster = await startCluster({ nodes: 2 }, ({ name }) => name === 'n2' && exit(0));
+    assert.deepEqual([...cluster.apps.keys()], ['n1']);
   });
 
   test('another exit code fails the run', async () => {
