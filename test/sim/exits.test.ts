@@ -98,19 +98,33 @@ it('the exit of a crashed process does not end its successor', async () => {
   expect(cluster.isRunning('n1')).toBe(true);
 });
 
-it.each([
-  ['fails the run with that error if its listener exits', () => setTimeout(exit, 100), /no catch/],
-  ['can exit later', () => undefined, /^goes on$/],
-])('a server that has survived an error %s', async (_, listener, outcome) => {
+/** Starts a server that survives an error after 5 s, and exits when its node has closed or its timer has run out. */
+function startSurvivor(exitAfterMs: number) {
+  const listener = (): void => undefined;
   onTestFinished(() => void process.off('unhandledRejection', listener));
-  const cluster = await startCluster({ nodes: 1 }, () => {
+  return startCluster({ nodes: 1 }, (node) => {
     process.on('unhandledRejection', listener);
     setTimeout(() => void Promise.reject(new Error('no catch')), 5_000);
-    setTimeout(exit, 6_000);
+    setTimeout(exit, exitAfterMs);
+    void node.closed.then(exit);
   });
-  const run = cluster.run(10_000).then(() => 'goes on', String);
-  expect(await run).toMatch(outcome);
-  expect(cluster.isRunning('n1')).toBe(false);
+}
+
+it('an exit after an error that a listener has taken fails the run with that error', async () => {
+  const cluster = await startSurvivor(6_000);
+  await expect(cluster.run(10_000)).rejects.toThrow('the code of n1 threw: no catch');
+});
+
+it('a server that has survived an error may exit when the test stops it', async () => {
+  const cluster = await startSurvivor(600_000);
+  await cluster.run(10_000);
+  await expect(cluster.stop('n1')).resolves.toBeUndefined();
+});
+
+it('a call ends when its server exits', async () => {
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const drain = () => new Promise(() => void setTimeout(exit, 5_000));
+  await expect(cluster.call('n1', drain)).resolves.toBeUndefined();
 });
 
 it('a timeline tells an exit from a crash', async () => {

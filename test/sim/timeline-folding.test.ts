@@ -165,6 +165,15 @@ describe('folding', () => {
     expect(logsOf(await timelineOf(() => logEachSecond(textOf)))).toContain(`got ${word}`);
   });
 
+  it('takes no names of methods for ids, even if they have one length', async () => {
+    const methods = ['get', 'put', 'del', 'pay'].flatMap((verb) => [
+      `${verb}Order`,
+      `${verb}Stock`,
+    ]);
+    const logs = logsOf(await timelineOf(() => logEachSecond((at) => `got ${methods[at % 8]}`)));
+    for (const method of methods) expect(logs.join()).toContain(method);
+  });
+
   it('keeps each failed call and its retry', async () => {
     const printed = await timelineOf(() => callEachSecond((job) => job > 20 && job <= 50, 100));
     expect(printed.match(/n2:80 GET \/job-\d+ {2}=> 503/g)).toHaveLength(30);

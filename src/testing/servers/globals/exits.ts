@@ -6,7 +6,6 @@
 import { realProcess } from '../../../system/built-ins/modules.ts';
 import { isUnderRunner } from './error-listeners.ts';
 import { isMock } from './is-mock.ts';
-import { handledError } from './uncaught-errors.ts';
 import { microtasksDone } from '../process/microtasks-done.ts';
 import { ProcessExit } from '../process/process-exit.ts';
 import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
@@ -71,22 +70,24 @@ function virtualExit(before: Exit): Exit {
   return function exit(this: unknown, ...args) {
     const caller = currentProcess();
     if (caller === undefined || isSignalled) return before.apply(this, args);
-    // An earlier code is that of the test runner, or of another run.
-    const setCode = process.exitCode === caller.exitCodeAtStart ? undefined : process.exitCode;
-    return end(caller, Number(args[0] ?? setCode ?? 0));
+    const [code] = args;
+    if (code !== undefined && code !== null) return end(caller, Number(code));
+    const { exitCode = 0 } = process;
+    // The next run must not inherit the code that this server has set.
+    process.exitCode = caller.exitCodeAtStart;
+    return end(caller, Number(exitCode), `process.exit() while process.exitCode was ${exitCode}`);
   };
 }
 
 /** Throws, because the code after the call must not run. */
-function end(caller: VirtualProcess, code: number): never {
+function end(caller: VirtualProcess, code: number, call = `process.exit(${code})`): never {
   const exit = new ProcessExit(code);
   // A `catch` around the first call often exits again, with another code.
   if (caller.isOver) throw exit;
   // This keeps the globals replaced until the error has been caught or dropped.
   caller.world.running();
-  const handled = handledError();
-  if (handled !== undefined) failRun(caller, handled.error);
-  else if (code !== 0) failRun(caller, new Error(`it called process.exit(${code})`));
+  if (caller.survived !== undefined) failRun(caller, caller.survived.error);
+  else if (code !== 0) failRun(caller, new Error(`it called ${call}`));
   caller.exit();
   throw exit;
 }

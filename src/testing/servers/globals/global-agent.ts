@@ -23,36 +23,38 @@ const settings = [
 /** `destroy` of the agent finds the connections here too. */
 const pools = ['sockets', 'freeSockets', 'requests'] as const;
 
-const agents = new WeakMap<VirtualProcess, FullAgent>();
+/** A program can replace the global agent, and go on using the earlier one. */
+const agents = new WeakMap<Agent, WeakMap<VirtualProcess, FullAgent>>();
 
 export function replaceGlobalAgent(globals: ReplacedProperties): void {
   const shared = http.globalAgent as FullAgent;
   const before = shared.addRequest.bind(shared);
   globals.replace(shared, 'addRequest', (request: ClientRequest, options: object) => {
-    const agent = ownAgent();
+    const agent = ownAgent(shared);
     return agent === undefined ? before(request, options) : agent.addRequest(request, options);
   });
   for (const key of pools) {
     const pool = shared[key];
-    globals.replaceGetter(shared, key, () => ownAgent()?.[key] ?? pool);
+    globals.replaceGetter(shared, key, () => ownAgent(shared)?.[key] ?? pool);
   }
 }
 
 /** Returns the agent that holds the caller's connections, or `undefined` if those are real. */
-function ownAgent(): FullAgent | undefined {
+function ownAgent(shared: Agent): FullAgent | undefined {
   const process = currentProcess();
   if (process?.world.tcp === undefined) return undefined;
-  const agent = agents.get(process) ?? createAgent();
-  agents.set(process, agent);
+  const byProcess = agents.get(shared) ?? new WeakMap<VirtualProcess, FullAgent>();
+  const agent = byProcess.get(process) ?? createAgent(shared);
+  agents.set(shared, byProcess.set(process, agent));
   return agent;
 }
 
-function createAgent(): FullAgent {
+function createAgent(shared: Agent): FullAgent {
   const agent = new http.Agent() as FullAgent;
   for (const key of settings) {
     const own: unknown = Reflect.get(agent, key);
     // A proxy package may have put an agent there that lacks some settings.
-    const get = (): unknown => Reflect.get(http.globalAgent, key) ?? own;
+    const get = (): unknown => Reflect.get(shared, key) ?? own;
     Object.defineProperty(agent, key, { get });
   }
   return agent;

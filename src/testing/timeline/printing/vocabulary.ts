@@ -10,6 +10,8 @@ const idsOfOnePlaceMin = 8;
 /** Shorter words have the same length by chance too often. */
 const idLengthMin = 5;
 
+const camelCase = /^[A-Z]?[a-z]{2,}(?:[A-Z][a-z]+)+$/;
+
 export function vocabularyOf(texts: readonly string[], names: readonly string[]): Vocabulary {
   const places = [...wordsByPlace(new Set(texts)).values()];
   return { names: new Set(names), ids: new Set(places.flatMap((words) => idsAmong([...words]))) };
@@ -48,7 +50,8 @@ function isWrittenIn(alphabet: ReadonlySet<string>, word: string): boolean {
   return word.split('').filter((character) => !alphabet.has(character)).length <= 1;
 }
 
-/** Whether a word mixes letters with digits, or has a capital within small letters. */
+/** Whether a word mixes letters with digits, or has capitals within small letters where a name like `getOrder` has none. */
 function looksRandom(word: string): boolean {
-  return /\d/.test(word) ? /[a-z]/i.test(word) : /[a-z]/.test(word) && /.[A-Z]/.test(word);
+  if (/\d/.test(word)) return /[a-z]/i.test(word);
+  return /[a-z]/.test(word) && /.[A-Z]/.test(word) && !camelCase.test(word);
 }

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { event, host, portOf } from './helpers.mjs';
 
 const urlOf = async (server) => `http://${host}:${await portOf(server)}/`;
-const get = async (url) => text(await event(http.get(url), 'response'));
+const get = async (url, options = {}) => text(await event(http.get(url, options), 'response'));
 const count = (pool) => Object.values(pool).flat().length;
 
 async function withSettings(settings, work) {
@@ -59,6 +59,19 @@ export const programs = {
       const url = await urlOf(server);
       return (await get(url)) === (await get(url));
     }),
+
+  'a global agent that has been replaced': async () => {
+    const agent = http.globalAgent;
+    http.globalAgent = new http.Agent({ keepAlive: false });
+    const server = http.createServer(({ socket }, response) => {
+      response.end(`${socket.remotePort}`);
+    });
+    const url = await urlOf(server);
+    const isReused = (await get(url, { agent })) === (await get(url, { agent }));
+    http.globalAgent = agent;
+    agent.destroy();
+    return isReused;
+  },
 
   'destroy of the global agent, beside a fetch': async () => {
     const responses = [];
