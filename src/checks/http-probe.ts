@@ -10,8 +10,8 @@ import type { CheckProbe } from './check-spec.ts';
 import { Closer } from './closer.ts';
 import { clipped } from './clipped.ts';
 import { checkBodyBytesMax, statusOf } from './http-answer.ts';
-import type { HttpAnswer } from './http-answer.ts';
 import { followed } from './http-redirect.ts';
+import type { FollowedAnswer } from './http-redirect.ts';
 import { critical } from './outcome.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
@@ -29,16 +29,18 @@ export async function runHttpProbe(
   }
 }
 
-function judged(probe: HttpProbe, what: string, answer: HttpAnswer): CheckOutcome {
+function judged(probe: HttpProbe, what: string, answer: FollowedAnswer): CheckOutcome {
   const secrets = secretsOf(probe);
   const line = `${what}: ${answer.status} ${withoutSecrets(answer.reason, secrets)}`.trimEnd();
+  const failed = answer.withheld === undefined ? line : `${line} (${answer.withheld})`;
   const body = answer.body.toString('utf8', 0, checkBodyBytesMax);
   const shown = withoutSecrets(body, secrets);
   const status = statusOf(answer.status, probe.statuses);
   if (status !== 'critical' && probe.match !== undefined && !compileMatch(probe.match).test(body)) {
-    return { status: 'critical', output: clipped(`${line}, but no match in: ${shown}`) };
+    return { status: 'critical', output: clipped(`${failed}, but no match in: ${shown}`) };
   }
-  return { status, output: clipped(body === '' ? line : `${line}: ${shown}`) };
+  const head = status === 'passing' ? line : failed;
+  return { status, output: clipped(body === '' ? head : `${head}: ${shown}`) };
 }
 
 /** The headers that never hold a secret. */
