@@ -19,7 +19,7 @@ import { needsMainThread } from './idle-timeout.ts';
 import type { RunProbe } from './probe.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';
-import type { TimerFunctions } from './running-check.ts';
+import type { RunningCheckOptions, TimerFunctions } from './running-check.ts';
 import { checksRunningMax, checkSemaphore } from './semaphore.ts';
 import type { Semaphore } from '../system/semaphore.ts';
 
@@ -67,7 +67,7 @@ export interface CheckContext {
 }
 
 interface Runner {
-  readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
+  readonly run: RunningCheckOptions['run'];
   readonly slots?: Semaphore;
   readonly descriptors?: Semaphore;
   readonly stopped?: () => void;
@@ -160,7 +160,7 @@ export class CheckHost {
     const { runProbe, lacksPreloads } = this.#options;
     if (isFrom(probe, 'process')) {
       const limits = { slots: this.#scriptSlots, descriptors: this.#pipes };
-      return { run: (signal) => runProbe(probe, signal), ...limits };
+      return { run: (signal, aborted) => runProbe(probe, signal, undefined, aborted), ...limits };
     }
     if (isFrom(probe, 'network')) {
       const here: Runner['run'] = (signal) => runProbe(probe, signal, this.#closer);

@@ -20,6 +20,19 @@ export function clipped(output: string, bytesMax: number = checkOutputBytesMax):
   return bytes.toString('utf8', 0, end);
 }
 
+/** Appends as much of the end of `printed` to `remark` as fits into `bytesMax`. The end names the step that hangs. */
+export function withPrinted(
+  remark: string,
+  printed: string,
+  bytesMax: number = checkOutputBytesMax,
+): string {
+  const bytes = Buffer.from(withoutCredentials(printed).trim());
+  let start = Math.max(0, bytes.length - (bytesMax - Buffer.byteLength(`${remark}: `)));
+  while (isContinuation(bytes[start])) start += 1;
+  if (start >= bytes.length) return clipped(remark, bytesMax);
+  return `${clipped(remark)}: ${bytes.toString('utf8', start)}`;
+}
+
 /** Keeps the last `checkOutputBytesMax` bytes of a stream. */
 export class Tail {
   #bytes = Buffer.alloc(0);

@@ -35,13 +35,20 @@ interface Exit {
   readonly killedBy: NodeJS.Signals | null;
 }
 
-/** Runs the command without a shell or stdin. Resolves when the command's process group has ended or was killed. */
+/**
+ * Runs the command without a shell or stdin. Resolves when the command's process group has ended or was killed. If
+ * `signal` aborts, `aborted` gets the output so far at once, because the script can take a second to end.
+ */
 export async function runScriptProbe(
   probe: ScriptProbe,
   signal: AbortSignal,
+  aborted?: (printed: string) => void,
 ): Promise<CheckOutcome> {
   const [file = '', ...args] = probe.command;
   const output = new Tail();
+  const printed = (): string => withoutSecrets(output.toString(), secretsOf(probe), output.isCut);
+  const abort = (): void => aborted?.(printed());
+  signal.addEventListener('abort', abort);
   try {
     signal.throwIfAborted();
     const child = spawn(file, args, {
@@ -56,17 +63,21 @@ export async function runScriptProbe(
       stream.on('data', (piece: Buffer) => output.push(piece));
     }
     const { code, killedBy } = await exitOf(child, signal);
-    const settings = Object.entries(probe.env ?? {}).map(([name, value]) => `${name}=${value}`);
-    const secrets = [
-      ...secretsOfCommand([...args, ...settings]),
-      ...secretsOfEnvironment(process.env),
-    ];
-    const printed = withoutSecrets(output.toString(), secrets, output.isCut);
-    if (killedBy !== null) return critical(`killed by ${killedBy}`, printed);
-    return { status: statusOf(code), output: printed };
+    if (killedBy !== null) return critical(`killed by ${killedBy}`, printed());
+    return { status: statusOf(code), output: printed() };
   } catch (error) {
     return notStarted(file, error);
+  } finally {
+    signal.removeEventListener('abort', abort);
   }
+}
+
+function secretsOf({ command, env = {} }: ScriptProbe): readonly string[] {
+  const settings = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+  return [
+    ...secretsOfCommand([...command.slice(1), ...settings]),
+    ...secretsOfEnvironment(process.env),
+  ];
 }
 
 function notStarted(file: string, error: unknown): CheckOutcome {

@@ -29,6 +29,20 @@ describe('a script check', () => {
     expect(outcome.output.split('\n').sort()).toEqual(['', 'err', 'out']);
   });
 
+  it('hands over its output at once when it is aborted, without its secrets', async () => {
+    await using at = temporaryFolder();
+    const file = join(at.path, 'pid');
+    const text = `echo asking with $DB_PASSWORD; echo $$ >${file}; sleep 600`;
+    const probe = { ...shell(text), env: { DB_PASSWORD: 'open-sesame' } };
+    const timeout = new AbortController();
+    const printed: string[] = [];
+    const ended = runScriptProbe(probe, timeout.signal, (one) => printed.push(one));
+    await pidIn(file);
+    timeout.abort();
+    expect(printed).toEqual([expect.stringMatching(/^asking with (?!open-sesame)/)]);
+    await ended;
+  });
+
   it('is critical if there is no such command, or none at all', async () => {
     const outcome = await runScriptProbe(script('no-such-command-anywhere'), never);
     expect(outcome.status).toBe('critical');

@@ -65,8 +65,11 @@ export class Stage {
   /** Runs that were begun and have not ended. */
   running = 0;
   /** What a run does. */
-  does: (probe: FreeProbe, signal: AbortSignal) => Promise<CheckOutcome> = () =>
-    Promise.resolve(good);
+  does: (
+    probe: FreeProbe,
+    signal: AbortSignal,
+    aborted?: (printed: string) => void,
+  ) => Promise<CheckOutcome> = () => Promise.resolve(good);
   /** What the engine answers. */
   answers: (id: string) => Promise<CommandResult> = () => Promise.resolve(put);
   hrtimeNs = 0n;
@@ -92,11 +95,11 @@ export class Stage {
       random: seededRandom(1),
       clock: this.clock,
       monotonicNs: () => this.hrtimeNs,
-      runProbe: async (probe, signal) => {
+      runProbe: async (probe, signal, _closer, aborted) => {
         this.signals.push(signal);
         this.running += 1;
         try {
-          return await this.does(probe, signal);
+          return await this.does(probe, signal, aborted);
         } finally {
           this.running -= 1;
         }
