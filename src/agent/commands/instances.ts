@@ -1,12 +1,11 @@
 /** `folkmoot instances`: lists the instances of a service, and says why each troubled one is so. */
 
-import { nearestText } from '../../model/known-options.ts';
 import { isOfNode } from '../../model/service-node-check.ts';
 import { troubleOf, worstInstanceFirst } from '../../model/service-summary.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
-import type { ServiceInstance, ServiceSummary } from '../../registry/api.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
 import { demandFormat, formatOption } from './flags.ts';
@@ -17,6 +16,7 @@ import { json, ownFailure } from './own.ts';
 import { printable } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
+import { serviceNames, unknownText } from './unknown-service.ts';
 import { interrupted, withAgent } from './with-agent.ts';
 
 export const instancesSubcommand: SubcommandSpec<{ readonly format: string }> = {
@@ -58,7 +58,8 @@ async function show(
   if (context.signal.aborted) return interrupted;
   if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
   if (format === 'json') context.out(json(instances));
-  if (instances.length === 0) return fail(context, await unknownText(client, service));
+  if (instances.length === 0)
+    return fail(context, unknownText(service, await serviceNames(client)));
   if (format === 'text') context.out(instancesText(instances, context.terminal, Date.now()));
   return 0;
 }
@@ -89,16 +90,4 @@ async function explained(
     failingNodeChecks: ofNodes.get(instance.node) ?? [],
   }));
   return all.toSorted((a, b) => Number(a.trouble === '') - Number(b.trouble === ''));
-}
-
-async function unknownText(client: RpcClient, name: string): Promise<string> {
-  // The cast is safe: the agent sends this type.
-  const services = (await client.ask('folkmoot-services', null)) as readonly ServiceSummary[];
-  const names = services.map(({ service }) => service);
-  const nearest = nearestText(name, names);
-  const remedy =
-    nearest === undefined
-      ? 'For a list of services, run: folkmoot services'
-      : `Did you mean '${nearest}'?`;
-  return printable(`No instance of '${name}' is known. ${remedy}`);
 }

@@ -5,11 +5,13 @@ import { Option } from 'commander';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { strategies } from '../../model/strategies.ts';
 import { endpointOf } from '../../model/endpoint.ts';
+import { nameKey } from '../../model/service.ts';
 import { demandFormat, formatOption } from './flags.ts';
 import { askOwn, json, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
+import { serviceNames, unknownText } from './unknown-service.ts';
 
 interface ResolveFlags extends SelectionFlags {
   readonly format: string;
@@ -61,12 +63,17 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
       ...(key !== undefined && { key }),
       ...(strategy !== undefined && { strategy }),
     };
-    return askOwn(context, ['folkmoot-resolve', body], (answer) => {
+    return askOwn(context, ['folkmoot-resolve', body], async (answer, client) => {
       const instances = answer as readonly ServiceInstance[]; // The cast is safe: the agent sends this type.
       if (format === 'json') context.out(json(instances));
       else for (const instance of instances) context.out(`${endpointOf(instance)}\n`);
       if (instances.length > 0) return 0;
-      const which = flags.all ? 'is known' : 'can be used now (-all shows the others)';
+      // The look-up has its answer, so an agent that has gone since then changes only the wording.
+      const names = await serviceNames(client).catch(() => [service]);
+      if (!names.some((name) => nameKey(name) === nameKey(service))) {
+        return fail(context, unknownText(service, names));
+      }
+      const which = flags.all ? 'matches' : 'can be used now (-all shows the others)';
       return fail(context, `No instance of '${service}' ${which}.`);
     });
   },

@@ -57,7 +57,14 @@ describe.concurrent('the registry on the command line', () => {
   it('accepts the reports of a TTL check, and says which checks a client may not register', async () => {
     await using a = await startFolkmootAgent({ name: 'a', flags: ['-registry'] });
     await run(a, 'register -service batch -port 9 -ttl 1m');
-    expect((await run(a, 'resolve batch')).exitCode).toBe(1);
+    for (const [line, err] of [
+      ['resolve batch', "No instance of 'batch' can be used now (-all shows the others).\n"],
+      ['resolve BATCH', "No instance of 'BATCH' can be used now (-all shows the others).\n"],
+      ['resolve -all -tag v9 batch', "No instance of 'batch' matches.\n"],
+      ['resolve bacth', "No instance of 'bacth' is known. Did you mean 'batch'?\n"],
+    ] as const) {
+      expect(await run(a, line)).toEqual({ exitCode: 1, out: '', err });
+    }
     expect((await run(a, 'report batch')).exitCode).toBe(0);
     expect((await run(a, 'resolve batch')).out).toBe('127.0.0.1:9\n');
     expect((await run(a, 'deregister nix')).err).toContain('There are: batch.');
