@@ -192,6 +192,28 @@ describe('what is saved', () => {
     expect(told).toEqual(['passing undefined', 'warning undefined', 'renewal', 'warning repair']);
   });
 
+  it('is marked as minor only if no status and no definition has changed', async () => {
+    const { at, on } = await start();
+    const web = { service: 'web', id: 'web', port: 80, checks: [ttl('beat')] };
+    const put = (changes: object) => (registry: ServiceRegistry) =>
+      registry.own.put({ ...web, ...changes }, { keepChecks: false });
+    await on(put({}));
+    const told: boolean[] = [];
+    at('a').own.onChange = async (_isRenewal, isMinor) => void told.push(isMinor);
+    for (const [call, isMinor] of [
+      [report('beat', 'passing'), true],
+      [put({}), true],
+      [({ own }: ServiceRegistry) => own.putCheck('web', ttl('beat')), true],
+      [report('beat', 'warning'), false],
+      [put({ port: 81 }), false],
+      [put({ port: 81, checks: [ttl('beat', { ttlMs: 30_000 })] }), false],
+      [async () => at('a').registrations.get('web')?.update({ mode: 'maintenance' }), false],
+    ] as const) {
+      await on(call);
+      expect(told.splice(0)).toEqual([isMinor]);
+    }
+  });
+
   it('is restored in a new process, each TTL with its remaining time', async () => {
     const { cluster, at, on, seen } = await start();
     const checks = [ttl('long'), ttl('short', { ttlMs: 10_000 })];

@@ -34,8 +34,8 @@ export interface RegistrationSetting<Registration> {
   now(): number;
   /** Returns the node's maintenance reason, or `undefined` if the node is not in maintenance. */
   nodeMaintenance(): string | undefined;
-  /** Called and awaited when the saved state of a service changes. `isRenewal` is true if only a TTL was renewed. */
-  changed(isRenewal: boolean): Promise<void>;
+  /** Called and awaited when the saved state of a service changes. See `ChangeListener`. */
+  changed(isRenewal: boolean, isMinor?: boolean): Promise<void>;
   /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
   watchMain(): Promise<void>;
   /** Called when the checks of the registration have changed. */

@@ -1,5 +1,7 @@
 /** A registration as plain JSON, so that a later process can resume the registration. */
 
+import { isDeepStrictEqual } from 'node:util';
+
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import type { ServiceInput } from '../api.ts';
@@ -26,6 +28,18 @@ export interface SavedReport extends SavedStatus {
   readonly output: string;
   /** When the check's TTL was last renewed, in Unix milliseconds. */
   readonly at: number;
+}
+
+/** Whether two states differ at most in the outputs and times of their reports. */
+export function isSameButForReports(
+  a: SavedService | undefined,
+  b: SavedService | undefined,
+): boolean {
+  const essence = (saved: SavedService): object => ({
+    ...saved,
+    reports: saved.reports.map(({ check, status }) => [check, status]),
+  });
+  return a !== undefined && b !== undefined && isDeepStrictEqual(essence(a), essence(b));
 }
 
 /** Computes the initial states of a saved service's checks, for resuming the service at the time `now`. */

@@ -77,6 +77,43 @@ describe.concurrent('an agent', () => {
     await waitFor(async () => (await readFile(keyring, 'utf8')).includes(second ?? ''));
   });
 
+  it('confirms heartbeats while its disk is stuck, but no repeat of a change that is not stored', async () => {
+    await using crew = new Crew();
+    const folder = crew.add(temporaryFolder()).path;
+    const [gate, http] = [join(folder, 'gate'), await freeAddress()];
+    const agent = await startFolkmootAgent({
+      config: { data_dir: folder, http_addr: http },
+      environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
+    });
+    crew.add(agent);
+    const put = async (path: string, body = {}): Promise<void> => {
+      const request = { method: 'PUT', body: JSON.stringify(body) };
+      expect((await fetch(`http://${http}/v1/agent/${path}`, request)).status).toBe(200);
+    };
+    const register = (Name: string, Port = 80) =>
+      put('service/register', { Name, Port, Check: { TTL: '1h', Status: 'passing' } });
+    for (const name of ['web', 'moved', 'tagged']) await register(name);
+    const tag = () =>
+      agent.rpc((client) => client.ask('folkmoot-update', { id: 'tagged', tags: ['v2'] }));
+
+    await writeFile(gate, '');
+    let confirmed = 0;
+    const changes = [register('moved', 81), register('moved', 81), tag(), tag()].map((change) =>
+      change.then(() => (confirmed += 1)),
+    );
+    await waitFor(() => existsSync(`${gate}.waits`));
+    await register('web');
+    await put('check/pass/service:web?note=jobs-1');
+    await put('check/pass/service:web?note=jobs-2');
+    expect(confirmed).toBe(0);
+
+    await rm(gate);
+    await Promise.all(changes);
+    await waitFor(async () =>
+      (await readFile(join(folder, 'registrations'), 'utf8')).includes('jobs-2'),
+    );
+  });
+
   it('keeps running when the reader of its log has ended', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startFolkmootAgent());
