@@ -18,6 +18,8 @@ interface Registered {
   readonly offer: OfferedCopy;
   /** The copied service as it was last written to the target registry, with the last reported check statuses. */
   readonly input: ServiceInput;
+  /** The JSON of `input`. Comparing texts is several times quicker, and each round compares all copies. */
+  readonly text: string;
   /** When the results of all the service's health checks were last reported to the target registry. */
   readonly reportedAt: number;
   /**
@@ -40,8 +42,9 @@ export class Copier {
   #failures: ReadonlyMap<string, string> = new Map();
   #wanted: ReadonlyMap<string, ServiceInput> = new Map();
   #orphans: ReadonlyMap<string, string> = new Map();
-  #isDue = false;
   #writing: Promise<void> | undefined;
+  /** The round that follows the one in progress. */
+  #next: Promise<void> | undefined;
 
   constructor(options: CopierOptions) {
     this.#options = options;
@@ -56,7 +59,7 @@ export class Copier {
    * each write has been tried. The next call retries failed writes.
    *
    * `orphans` holds the ids of old copies from dead mirror processes, keyed by endpoint. A new copy replaces the old
-   * copy at the same endpoint.
+   * copy at the same endpoint. New copies are written in the order of `wanted`.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -64,11 +67,7 @@ export class Copier {
   ): Promise<void> {
     this.#orphans = orphans;
     this.#wanted = wanted;
-    this.#isDue = true;
-    this.#writing ??= this.#write().finally(() => {
-      this.#writing = undefined;
-    });
-    return this.#writing;
+    return this.#round();
   }
 
   async drop(ids: ReadonlySet<string>): Promise<void> {
@@ -78,23 +77,59 @@ export class Copier {
     return this.keep(new Map(registered.map(([id, { input }]) => [id, input])));
   }
 
-  async #write(): Promise<void> {
-    while (this.#isDue) {
-      this.#isDue = false;
-      const failures = new Map<string, string>();
-      const ids = new Set([...this.#wanted.keys(), ...this.#registered.keys()]).values();
-      // The concurrent loops share one iterator, so each id is written once.
-      await Promise.all(
-        Array.from({ length: writesMax }, async () => {
-          for (const id of ids) {
-            const reason = await this.#writeOne(id);
-            if (reason !== undefined) failures.set(id, reason);
-          }
-        }),
-      );
-      this.#warnOf(failures);
-      this.#failures = failures;
+  /** Resolves after a round that begins now or later. Under steady changes, there is no last round to wait for. */
+  #round(): Promise<void> {
+    if (this.#writing === undefined) {
+      this.#writing = this.#write().finally(() => {
+        this.#writing = undefined;
+      });
+      return this.#writing;
     }
+    this.#next ??= this.#writing.then(() => {
+      this.#next = undefined;
+      return this.#round();
+    });
+    return this.#next;
+  }
+
+  async #write(): Promise<void> {
+    const failures = new Map<string, string>();
+    const ids = this.#dueIds();
+    // The concurrent loops share one iterator, so no id is written twice at a time.
+    await Promise.all(
+      Array.from({ length: writesMax }, async () => {
+        for (const id of ids) {
+          const reason = await this.#writeOne(id);
+          if (reason !== undefined) failures.set(id, reason);
+        }
+      }),
+    );
+    this.#warnOf(failures);
+    this.#failures = failures;
+  }
+
+  /** The ids of one round. Thousands of new copies take a while, so later changes to existing ones overtake them. */
+  *#dueIds(): Generator<string> {
+    let wanted = this.#wanted;
+    const fresh = [...wanted.keys()].filter((id) => !this.#registered.has(id));
+    yield* [...this.#registered]
+      .filter(([id, one]) => one.pending !== undefined || this.#isOutdated(id, one))
+      .map(([id]) => id);
+    for (const next of fresh) {
+      if (wanted !== this.#wanted) {
+        wanted = this.#wanted;
+        // A pending write is in flight, or has failed and waits for the next round.
+        for (const [id, one] of this.#registered)
+          if (one.pending === undefined && this.#isOutdated(id, one)) yield id;
+      }
+      yield next;
+    }
+  }
+
+  #isOutdated(id: string, { input, text, reportedAt }: Registered): boolean {
+    const wanted = this.#wanted.get(id);
+    if (this.#options.now() - reportedAt >= reportAgainMs) return true;
+    return wanted !== input && JSON.stringify(wanted) !== text;
   }
 
   /** Writes or deregisters one copied service. Resolves to the reason for a failure, or to `undefined` on success. */
@@ -122,17 +157,18 @@ export class Copier {
   async #put(id: string, input: ServiceInput): Promise<void> {
     const { offers, now } = this.#options;
     const registered = this.#registered.get(id);
+    const text = JSON.stringify(input);
     if (registered === undefined) {
       const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
       const offer = await offers.register(input, orphan);
-      this.#registered.set(id, { offer, input, reportedAt: now() });
+      this.#registered.set(id, { offer, input, text, reportedAt: now() });
       return;
     }
     const { offer, pending, reportedAt } = registered;
     const isDue = pending !== undefined || now() - reportedAt >= reportAgainMs;
     this.#registered.set(id, { ...registered, pending: { ...pending, ...input } });
     await change(registered, input, isDue);
-    this.#registered.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
+    this.#registered.set(id, { offer, input, text, reportedAt: isDue ? now() : reportedAt });
   }
 
   /** Logs the new failures. Failures with the same reason share one warning, which names one service as an example. */

@@ -7,6 +7,7 @@ import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-comman
 import { isNotReady } from '../../model/not-ready.ts';
 import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
 import { AgentOffers } from './agent-offers.ts';
+import { pacedReads } from './paced-reads.ts';
 import { retainMissing } from './retain-missing.ts';
 import type { Side } from './side.ts';
 
@@ -20,9 +21,17 @@ export async function gossipSide(
 ): Promise<Side> {
   const client = await connect();
   const body = services === undefined ? {} : { services };
-  // The cast is safe, because Folkmoot's agents answer this command with an `InstancesAnswer`.
-  const ask = async () => (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
-  const answer$ = askedAfter(client.follow('folkmoot-changes', null), ask);
+  const ask = async (): Promise<InstancesAnswer | undefined> => {
+    try {
+      // The cast is safe, because Folkmoot's agents answer this command with an `InstancesAnswer`.
+      return (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
+    } catch (error) {
+      // The agent signals a change when it is back and ready.
+      if (isLostConnection(error) || isNotReady(error)) return undefined;
+      throw error;
+    }
+  };
+  const answer$ = pacedReads(client.follow('folkmoot-changes', null), ask);
   return {
     snapshot$: retainMissing(withLosses(answer$, agentLosses(client)), graceMs),
     offers: async (_name, ttlMs) => new AgentOffers(await connect(), ttlMs),
@@ -44,35 +53,5 @@ function withLosses(
       }),
     );
     return answer$.pipe(tap((answer) => (fresh = answer))).subscribe(subscriber);
-  });
-}
-
-/**
- * Calls `ask` whenever `signal$` emits, with at most one call in flight. If `signal$` emits during a call, one more
- * call follows. If the agent is unreachable or not ready, the error is ignored. The next signal causes a new call.
- */
-function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
-  return new Observable((subscriber) => {
-    let isAsking = false;
-    let isDue = false;
-    const run = async (): Promise<void> => {
-      isDue = true;
-      if (isAsking) return;
-      isAsking = true;
-      while (isDue && !subscriber.closed) {
-        isDue = false;
-        try {
-          subscriber.next(await ask());
-        } catch (error) {
-          if (!isLostConnection(error) && !isNotReady(error)) subscriber.error(error);
-        }
-      }
-      isAsking = false;
-    };
-    return signal$.subscribe({
-      next: () => void run(), // Never rejects.
-      error: (error: unknown) => subscriber.error(error),
-      complete: () => subscriber.complete(),
-    });
   });
 }

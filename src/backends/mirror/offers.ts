@@ -1,6 +1,6 @@
 /** The interface for registering copies of services in the target registry. The copies last as long as this process. */
 
-import type { Registry, ServiceChange, ServiceInput } from '../../registry/api.ts';
+import type { ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/service.ts';
 
 export interface OfferedCopy {
@@ -17,14 +17,8 @@ export interface CopyTarget extends AsyncDisposable {
    * copy from a dead mirror process. If the target is an agent, the old copy is removed to make room.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
+  /** How long a successor may take to replace all copies, if that is not their TTL. */
+  readonly takeoverMs?: number;
   /** Stops restoring the copies that vanish from the target, because the next mirror removes them on purpose. */
   beginHandOver?(): void;
-}
-
-/** Wraps a registry as a `CopyTarget`. The registry must remove the services of dead processes automatically. */
-export function registryOffers(registry: Registry): CopyTarget {
-  return {
-    register: (input) => registry.register(input),
-    [Symbol.asyncDispose]: () => registry.close(),
-  };
 }

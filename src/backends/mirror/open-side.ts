@@ -39,5 +39,5 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
   }
   const connect = await kind.prepare(new ServerUrl(text, kind, environment, logger));
   const options = { logger, ...(services !== undefined && { services }) };
-  return serverSide((more) => connect({ ...options, ...more }), services);
+  return serverSide((more) => connect({ ...options, ...more }), services, kind);
 }

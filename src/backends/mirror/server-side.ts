@@ -1,13 +1,14 @@
 /** Adapts a server, such as Consul, so that it can be mirrored or compared with another registry. */
 
-import { auditTime, map, merge, startWith } from 'rxjs';
+import { auditTime, merge, startWith } from 'rxjs';
 
 import type { ServerRegistryOptions } from '../server-options.ts';
 import type { Registry } from '../../registry/api.ts';
 import { mirrorService } from '../../registry/comparison.ts';
 import { registryLimitOptions } from '../../registry/options/registry-options.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
-import { registryOffers } from './offers.ts';
+import { pacedReads } from './paced-reads.ts';
+import { ServerOffers } from './server-offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
@@ -26,28 +27,40 @@ const widest = Object.fromEntries(
   ).map((name) => [name, registryLimitOptions[name].range.max]),
 );
 
+/** Maximum number of one mirror's copies on a server that renews many with one request, as etcd and ZooKeeper do. */
+const leasedCopiesMax = 16_384;
+
+/** The same where each copy has a TTL check of its own. Each request costs a Consul agent more, the more services it has. */
+const checkedCopiesMax = 2_048;
+
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
 /** Connects to a server, such as Consul, for mirroring or comparison. By default, watches all services. */
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
+  { renewsEachCopy = false } = {},
 ): Promise<Side> {
   const registry = (await connect({})) as ServiceRegistry; // `connect` always returns a `ServiceRegistry`.
   const read = (): Snapshot => ({
     instances: (services ?? [...registry.services.keys()]).flatMap((name) => registry.listed(name)),
     outdated: registry.freeze.isFrozen ? registry.freeze.text : '',
   });
+  const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return {
-    snapshot$: merge(registry.changed$, registry.freeze$).pipe(
-      auditTime(gatherMs),
-      startWith(undefined),
-      map(read),
-    ),
-    offers: async (name, ttlMs) => {
-      // This second registry writes the copies. It watches just one service, because each watch can cost a connection.
-      const options = { name, ttlMs, limits: widest, services: [mirrorService] };
-      return registryOffers(await connect(options));
+    snapshot$: pacedReads(change$.pipe(startWith(undefined)), read),
+    offers: (name, ttlMs) => {
+      // Further registries write the copies. They watch just one service, because each watch can cost a connection.
+      // A registry renews as often as the shortest TTL that it reads demands. So it reads no mirrors if that is costly.
+      const watched = renewsEachCopy ? `${mirrorService}-none` : mirrorService;
+      const options = { limits: widest, services: [watched] };
+      return ServerOffers.open({
+        name,
+        ttlMs,
+        copiesMax: renewsEachCopy ? checkedCopiesMax : leasedCopiesMax,
+        connect: (own) => connect({ ...options, ...own }),
+        now: () => performance.now(),
+      });
     },
     [Symbol.asyncDispose]: () => registry.close(),
   };

@@ -11,6 +11,8 @@ import { given } from './server-url.ts';
 import type { ServerUrl, UrlRules } from './server-url.ts';
 
 interface ServerKind extends UrlRules {
+  /** Whether each copy of a mirror needs a renewal of its own, rather than sharing a lease. */
+  readonly renewsEachCopy?: boolean;
   /** @throws FolkmootError `ERR_OPTION`. */
   prepare(url: ServerUrl): Promise<ConnectServer>;
 }
@@ -18,6 +20,7 @@ interface ServerKind extends UrlRules {
 export const servers: Readonly<Record<string, ServerKind>> = {
   consul: {
     port: 8500,
+    renewsEachCopy: true,
     settings: ['dc', 'tokenFile', 'connectionsMax'],
     scopes: ['CONSUL_NAMESPACE', 'CONSUL_PARTITION'],
     variables: {

@@ -32,17 +32,20 @@ export class ZooKeeperServer implements AsyncDisposable {
   readonly port: number;
   readonly tlsPort: number;
   readonly folder: string;
+  readonly #isLarge: boolean;
   #child: Child | undefined;
 
-  private constructor(port: number, tlsPort: number, folder: string) {
+  private constructor(port: number, tlsPort: number, folder: string, isLarge: boolean) {
+    this.#isLarge = isLarge;
     this.port = port;
     this.tlsPort = tlsPort;
     this.folder = folder;
   }
 
-  static async start(): Promise<ZooKeeperServer> {
+  /** `isLarge` gives it the tick and the heap of ZooKeeper's own distribution, in place of those for a quick test. */
+  static async start({ isLarge = false } = {}): Promise<ZooKeeperServer> {
     const folder = makeFolder();
-    const zooKeeper = new ZooKeeperServer(await freePort(ip), await freePort(ip), folder);
+    const zooKeeper = new ZooKeeperServer(await freePort(ip), await freePort(ip), folder, isLarge);
     await zooKeeper.start();
     return zooKeeper;
   }
@@ -67,7 +70,7 @@ export class ZooKeeperServer implements AsyncDisposable {
     const settings = {
       dataDir: data,
       // The shortest session is two ticks, the longest twenty.
-      tickTime: 500,
+      tickTime: this.#isLarge ? 2_000 : 500,
       clientPortAddress: ip,
       clientPort: this.port,
       secureClientPortAddress: ip,
@@ -77,13 +80,14 @@ export class ZooKeeperServer implements AsyncDisposable {
       'ssl.clientAuth': 'none',
       'admin.enableServer': false,
       enforceQuota: true,
-      forceSync: 'no',
+      forceSync: this.#isLarge ? 'yes' : 'no',
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
     await writeFile(config, lines.join(''));
     const quick = ['-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+    const flags = this.#isLarge ? ['-Xmx1000m'] : quick;
     const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-    const child = new Child({ command: java, args: [...quick, '-cp', classPath, main, config] });
+    const child = new Child({ command: java, args: [...flags, '-cp', classPath, main, config] });
     this.#child = child;
     await waitFor(
       async () => {

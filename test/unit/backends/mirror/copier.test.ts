@@ -75,3 +75,39 @@ it('a mirror takes back a change whose response was lost, and can register the c
   await vi.advanceTimersByTimeAsync(ttlMs);
   expect(services.get('copy')).toMatchObject(copy);
 });
+
+it('a mirror writes changes of existing copies before the many new ones that wait, and only once', async () => {
+  const writes: string[] = [];
+  const write = async (what: string): Promise<void> => {
+    writes.push(what);
+    await new Promise((resolve) => setTimeout(resolve, 10));
+  };
+  const register = async ({ id }: ServiceInput) => {
+    await write(`register ${id}`);
+    return { update: () => write(`update ${id}`), deregister: () => write(`remove ${id}`) };
+  };
+  const copier = new Copier({ offers: { register } as never, now: Date.now, warn: vi.fn() });
+  const wanted = new Map(
+    Array.from({ length: 160 }, (_, at) => [`${at}`, { ...copy, id: `${at}` }]),
+  );
+  const kept = copier.keep(new Map(wanted));
+  await vi.advanceTimersByTimeAsync(25);
+  wanted.set('0', { ...copy, id: '0', tags: ['v2'] }).delete('1');
+  void copier.keep(new Map(wanted));
+  await vi.advanceTimersByTimeAsync(1_000);
+  await kept;
+  expect(writes.slice(48, 50)).toEqual(['update 0', 'remove 1']);
+  expect([writes.length, copier.size]).toEqual([162, 159]);
+});
+
+it('a mirror finishes a round although changes come faster than it writes', async () => {
+  const write = () => new Promise((resolve) => setTimeout(resolve, 150));
+  const register = () => write().then(() => ({ update: write }));
+  const copier = new Copier({ offers: { register } as never, now: Date.now, warn: vi.fn() });
+  const kept = vi.fn();
+  for (const port of [1, 2, 3, 4]) {
+    void copier.keep(new Map([['copy', { ...copy, port }]])).then(() => kept(port));
+    await vi.advanceTimersByTimeAsync(100);
+  }
+  expect(kept.mock.calls).toEqual([[1], [2]]);
+});

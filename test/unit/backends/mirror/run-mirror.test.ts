@@ -163,6 +163,19 @@ describe('a mirror', () => {
     expect(mirror.state?.copies).toBe(1);
   });
 
+  it('copies more instances than one node may have', { tags: 'long' }, async () => {
+    await using other = await openOn(left, 'other');
+    for (const [at, registry] of [a, other].entries()) {
+      const ports = Array.from({ length: 550 }, (_, index) => 550 * at + index + 1);
+      await Promise.all(
+        ports.map((port) => registry.register({ service: 'web', id: `${port}`, port })),
+      );
+    }
+    await using mirror = new Mirror('one', left, right);
+    await waitFor(() => mirror.state?.copies === 1_100);
+    expect([all(b, 'web').length, mirror.warnings]).toEqual([1_100, []]);
+  });
+
   it('says once what the other side refuses, and copies the rest', async () => {
     right.refuse = ({ record }) => (record.port === 13 ? new Error('never') : undefined);
     await a.register({ service: 'bad', port: 13 });

@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest';
+
+import { ServerOffers } from '../../../../src/backends/mirror/server-offers.ts';
+import type { Registry, ServiceInput } from '../../../../src/registry/api.ts';
+
+/** A target whose registries only count their services. */
+async function target(copiesMax = 16_384) {
+  const world = { now: 0, isDown: false, attempts: 0 };
+  const registries: { name: string; ttlMs: number; size: number; isOpen: boolean }[] = [];
+  const connect = async (options: { name: string; ttlMs: number }): Promise<Registry> => {
+    world.attempts += 1;
+    if (world.isDown) throw new Error('no connection');
+    const own = { ...options, size: 0, isOpen: true };
+    registries.push(own);
+    const register = async ({ service }: ServiceInput) => {
+      if (service === 'refused') throw new Error('refused');
+      own.size += 1;
+      return { deregister: async () => void (own.size -= 1) };
+    };
+    return { register, close: async () => void (own.isOpen = false) } as unknown as Registry;
+  };
+  const options = { name: 'm', ttlMs: 15_000, copiesMax, connect, now: () => world.now };
+  const offers = await ServerOffers.open(options);
+  const register = (length: number) =>
+    Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
+  return { world, registries, offers, register };
+}
+
+it('a mirror opens a registry with a longer TTL for each 1,024 copies, and closes all', async () => {
+  const { registries, offers, register } = await target();
+  await register(1_024);
+  expect(offers.takeoverMs).toBe(15_000);
+  await register(1_025);
+  expect(offers.takeoverMs).toBe(25_000);
+  await offers[Symbol.asyncDispose]();
+  expect(registries).toEqual([
+    { name: 'm', ttlMs: 15_000, size: 1_024, isOpen: false },
+    { name: 'm-2', ttlMs: 20_000, size: 1_024, isOpen: false },
+    { name: 'm-3', ttlMs: 25_000, size: 1, isOpen: false },
+  ]);
+});
+
+it('past its limit, a mirror advises -service, and reuses the room of removed and refused copies', async () => {
+  const { registries, offers, register } = await target(1_100);
+  await expect(offers.register({ service: 'refused' })).rejects.toThrow('refused');
+  const [first] = await register(1_100);
+  await expect(register(1)).rejects.toThrow(/at most 1100 copies.* several mirrors with -service/);
+  await first?.deregister();
+  await register(1);
+  expect(registries.map(({ size }) => size)).toEqual([1_024, 76]);
+});
+
+it('a mirror that cannot open a further registry tries again after a pause, and can still close', async () => {
+  const { world, registries, offers, register } = await target();
+  await register(1_024);
+  world.isDown = true;
+  for (const now of [0, 9_999, 10_000]) {
+    world.now = now;
+    await expect(register(1)).rejects.toThrow('no connection');
+  }
+  expect(world.attempts).toBe(3);
+  Object.assign(world, { isDown: false, now: 20_000 });
+  await register(1_024);
+  world.isDown = true;
+  await expect(register(1)).rejects.toThrow('no connection');
+  await offers[Symbol.asyncDispose]();
+  expect(registries).toMatchObject([
+    { name: 'm', size: 1_024, isOpen: false },
+    { name: 'm-2', size: 1_024, isOpen: false },
+  ]);
+});
