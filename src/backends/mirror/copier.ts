@@ -8,7 +8,7 @@ import { endpointKey } from '../../registry/comparison.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
-/** Maximum number of services that are written to the target registry concurrently. */
+/** The default for {@link CopyTarget.writesMax}. */
 const writesMax = 16;
 
 /** The interval for reporting unchanged check results again, so that the copied TTL checks never expire. */
@@ -97,7 +97,7 @@ export class Copier {
     const ids = this.#dueIds();
     // The concurrent loops share one iterator, so no id is written twice at a time.
     await Promise.all(
-      Array.from({ length: writesMax }, async () => {
+      Array.from({ length: this.#options.offers.writesMax ?? writesMax }, async () => {
         for (const id of ids) {
           const reason = await this.#writeOne(id);
           if (reason !== undefined) failures.set(id, reason);

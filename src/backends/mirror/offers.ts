@@ -17,6 +17,8 @@ export interface CopyTarget extends AsyncDisposable {
    * copy from a dead mirror process. If the target is an agent, the old copy is removed to make room.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
+  /** How many copies may be written at once, if the target takes more than usual. */
+  readonly writesMax?: number | undefined;
   /** How long a successor may take to replace all copies, if that is not their TTL. */
   readonly takeoverMs?: number;
   /** Stops restoring the copies that vanish from the target, because the next mirror removes them on purpose. */

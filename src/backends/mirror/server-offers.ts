@@ -21,6 +21,7 @@ export interface ServerOffersOptions {
   /** The TTL of the first registry. */
   readonly ttlMs: number;
   readonly copiesMax: number;
+  readonly writesMax?: number;
   /** Opens a registry that removes the services of a dead process automatically. */
   connect(
     this: void,
@@ -55,6 +56,10 @@ export class ServerOffers implements CopyTarget {
     const offers = new ServerOffers(options);
     await offers.#connect(0).registry;
     return offers;
+  }
+
+  get writesMax(): number | undefined {
+    return this.#options.writesMax;
   }
 
   get takeoverMs(): number {

@@ -27,11 +27,14 @@ const widest = Object.fromEntries(
   ).map((name) => [name, registryLimitOptions[name].range.max]),
 );
 
-/** Maximum number of one mirror's copies on a server that renews many with one request, as etcd and ZooKeeper do. */
-const leasedCopiesMax = 16_384;
+/** The limits of a mirror on a server that renews many copies with one request, as etcd and ZooKeeper do. */
+const sharedLeases = { copiesMax: 16_384, writesMax: 256 };
 
-/** The same where each copy has a TTL check of its own. Each request costs a Consul agent more, the more services it has. */
-const checkedCopiesMax = 2_048;
+/**
+ * The same where each copy has a TTL check of its own. Each request costs a Consul agent more, the more services it
+ * has. Many writes at once would also delay the renewals.
+ */
+const ownChecks = { copiesMax: 2_048 };
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
@@ -57,7 +60,7 @@ export async function serverSide(
       return ServerOffers.open({
         name,
         ttlMs,
-        copiesMax: renewsEachCopy ? checkedCopiesMax : leasedCopiesMax,
+        ...(renewsEachCopy ? ownChecks : sharedLeases),
         connect: (own) => connect({ ...options, ...own }),
         now: () => performance.now(),
       });

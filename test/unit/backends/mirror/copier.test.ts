@@ -86,7 +86,11 @@ it('a mirror writes changes of existing copies before the many new ones that wai
     await write(`register ${id}`);
     return { update: () => write(`update ${id}`), deregister: () => write(`remove ${id}`) };
   };
-  const copier = new Copier({ offers: { register } as never, now: Date.now, warn: vi.fn() });
+  const copier = new Copier({
+    offers: { register, writesMax: 20 } as never,
+    now: Date.now,
+    warn: vi.fn(),
+  });
   const wanted = new Map(
     Array.from({ length: 160 }, (_, at) => [`${at}`, { ...copy, id: `${at}` }]),
   );
@@ -96,7 +100,7 @@ it('a mirror writes changes of existing copies before the many new ones that wai
   void copier.keep(new Map(wanted));
   await vi.advanceTimersByTimeAsync(1_000);
   await kept;
-  expect(writes.slice(48, 50)).toEqual(['update 0', 'remove 1']);
+  expect(writes.slice(60, 62)).toEqual(['update 0', 'remove 1']);
   expect([writes.length, copier.size]).toEqual([162, 159]);
 });
 
