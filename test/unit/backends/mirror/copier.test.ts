@@ -89,7 +89,7 @@ it('a mirror writes changes of existing copies before the many new ones that wai
   const copier = new Copier({
     offers: { register, writesMax: 20 } as never,
     now: Date.now,
-    warn: vi.fn(),
+    warn: () => undefined,
   });
   const wanted = new Map(
     Array.from({ length: 160 }, (_, at) => [`${at}`, { ...copy, id: `${at}` }]),
@@ -107,8 +107,12 @@ it('a mirror writes changes of existing copies before the many new ones that wai
 it('a mirror finishes a round although changes come faster than it writes', async () => {
   const write = () => new Promise((resolve) => setTimeout(resolve, 150));
   const register = () => write().then(() => ({ update: write }));
-  const copier = new Copier({ offers: { register } as never, now: Date.now, warn: vi.fn() });
-  const kept = vi.fn();
+  const copier = new Copier({
+    offers: { register } as never,
+    now: Date.now,
+    warn: () => undefined,
+  });
+  const kept = vi.fn<(port: number) => void>();
   for (const port of [1, 2, 3, 4]) {
     void copier.keep(new Map([['copy', { ...copy, port }]])).then(() => kept(port));
     await vi.advanceTimersByTimeAsync(100);

@@ -58,7 +58,7 @@ it.each(['stops', 'is replaced'])(
     const stop$ = new Subject<void>();
     const sides = { from: side(source$), to: side(target$) };
     const options = { name: 'old', group: 'all', since: 2, ttlMs: 15_000, sides, stop$ };
-    const running = runMirror({ ...options, copied: vi.fn(), warn: vi.fn() });
+    const running = runMirror({ ...options, copied: () => undefined, warn: () => undefined });
     await vi.advanceTimersByTimeAsync(0);
     target$.next({ instances: [candidate('new', 1)], outdated: '' });
     if (how === 'stops') stop$.next();
