@@ -21,7 +21,7 @@ export interface ServerOffersOptions {
   /** The TTL of the first registry. */
   readonly ttlMs: number;
   readonly copiesMax: number;
-  readonly writesMax?: number;
+  readonly writesMax?: number | undefined;
   /** Opens a registry that removes the services of a dead process automatically. */
   connect(
     this: void,

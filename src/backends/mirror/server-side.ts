@@ -27,14 +27,16 @@ const widest = Object.fromEntries(
   ).map((name) => [name, registryLimitOptions[name].range.max]),
 );
 
-/** The limits of a mirror on a server that renews many copies with one request, as etcd and ZooKeeper do. */
-const sharedLeases = { copiesMax: 16_384, writesMax: 256 };
+/** How a mirror writes to one kind of server. */
+export interface CopyRules {
+  /** Whether each copy needs a renewal of its own, rather than sharing a lease. */
+  readonly renewsEachCopy?: boolean;
+  /** Raise this only for a pipelined protocol. Over HTTP, waiting writes time out, and delay the renewals. */
+  readonly writesMax?: number;
+}
 
-/**
- * The same where each copy has a TTL check of its own. Each request costs a Consul agent more, the more services it
- * has. Many writes at once would also delay the renewals.
- */
-const ownChecks = { copiesMax: 2_048 };
+/** Maximum number of one mirror's copies. Each request costs a Consul agent more, the more services it has. */
+const copiesMax = { withSharedLeases: 16_384, withOwnRenewals: 2_048 };
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
@@ -42,7 +44,7 @@ export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
-  { renewsEachCopy = false } = {},
+  { renewsEachCopy = false, writesMax }: CopyRules = {},
 ): Promise<Side> {
   const registry = (await connect({})) as ServiceRegistry; // `connect` always returns a `ServiceRegistry`.
   const read = (): Snapshot => ({
@@ -60,7 +62,8 @@ export async function serverSide(
       return ServerOffers.open({
         name,
         ttlMs,
-        ...(renewsEachCopy ? ownChecks : sharedLeases),
+        copiesMax: renewsEachCopy ? copiesMax.withOwnRenewals : copiesMax.withSharedLeases,
+        writesMax,
         connect: (own) => connect({ ...options, ...own }),
         now: () => performance.now(),
       });

@@ -6,13 +6,11 @@ import { connectEtcd } from '../etcd/connect-etcd.ts';
 import type { EtcdOptions } from '../etcd/connect-etcd.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
-import type { ConnectServer } from './server-side.ts';
+import type { ConnectServer, CopyRules } from './server-side.ts';
 import { given } from './server-url.ts';
 import type { ServerUrl, UrlRules } from './server-url.ts';
 
-interface ServerKind extends UrlRules {
-  /** Whether each copy of a mirror needs a renewal of its own, rather than sharing a lease. */
-  readonly renewsEachCopy?: boolean;
+interface ServerKind extends UrlRules, CopyRules {
   /** @throws FolkmootError `ERR_OPTION`. */
   prepare(url: ServerUrl): Promise<ConnectServer>;
 }
@@ -75,6 +73,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   },
   zookeeper: {
     port: 2181,
+    writesMax: 256,
     isTlsByFiles: true,
     settings: ['path', 'curatorPath', 'user', 'passwordFile'],
     // ZooKeeper's own tool has no such variables, so Folkmoot defines them.

@@ -30,7 +30,7 @@ it.each([
   await using offers = await side.offers('one', 15_000);
   await Promise.all(Array.from({ length: max }, () => offers.register({ service: 'web' })));
   await expect(offers.register({ service: 'web' })).rejects.toThrow(`at most ${max} copies`);
-  expect(offers.writesMax).toBe(scheme === 'consul' ? undefined : 256);
+  expect(offers.writesMax).toBe(scheme === 'zookeeper' ? 256 : undefined);
   // The short TTL of the mirrors' own entries would triple the renewals.
   expect(watched.has('folkmoot-mirror')).toBe(readsMirrors);
 });
