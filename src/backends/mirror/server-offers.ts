@@ -14,7 +14,7 @@ import type { CopyTarget, OfferedCopy } from './offers.ts';
 const reconnectMs = 10_000;
 
 /** What each further registry adds to the TTL, as a share of it. A successor has that long to replace its copies. */
-const furtherTtlShare = 1 / 3;
+const furtherTtlShare = 1 / 2;
 
 export interface ServerOffersOptions {
   readonly name: string;

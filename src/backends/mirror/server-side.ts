@@ -36,7 +36,7 @@ export interface CopyRules {
 }
 
 /** Maximum number of one mirror's copies. Each request costs a Consul agent more, the more services it has. */
-const copiesMax = { withSharedLeases: 16_384, withOwnRenewals: 2_048 };
+const copiesMax = { withSharedLeases: 16_384, withOwnRenewals: 1_536 };
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 

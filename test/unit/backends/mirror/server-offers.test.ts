@@ -31,12 +31,12 @@ it('a mirror opens a registry with a longer TTL for each 1,024 copies, and close
   await register(1_024);
   expect(offers.takeoverMs).toBe(15_000);
   await register(1_025);
-  expect(offers.takeoverMs).toBe(25_000);
+  expect(offers.takeoverMs).toBe(30_000);
   await offers[Symbol.asyncDispose]();
   expect(registries).toEqual([
     { name: 'm', ttlMs: 15_000, size: 1_024, isOpen: false },
-    { name: 'm-2', ttlMs: 20_000, size: 1_024, isOpen: false },
-    { name: 'm-3', ttlMs: 25_000, size: 1, isOpen: false },
+    { name: 'm-2', ttlMs: 22_500, size: 1_024, isOpen: false },
+    { name: 'm-3', ttlMs: 30_000, size: 1, isOpen: false },
   ]);
 });
 

@@ -9,7 +9,7 @@ import { FakeServer } from '../fake-backend.ts';
 import { openOn } from './side-by-side.ts';
 
 it.each([
-  { scheme: 'consul', max: 2_048, readsMirrors: false },
+  { scheme: 'consul', max: 1_536, readsMirrors: false },
   { scheme: 'etcd', max: 16_384, readsMirrors: true },
   { scheme: 'zookeeper', max: 16_384, readsMirrors: true },
 ])('a mirror holds $max copies in $scheme', async ({ scheme, max, readsMirrors }) => {
