@@ -44,10 +44,12 @@ async function expectToRun(args: readonly string[], NODE_OPTIONS = ''): Promise<
   const send = (method: string): void => socket.send(JSON.stringify({ id: (id += 1), method }));
   socket.on('message', (message: Buffer) => {
     if (message.includes('"Debugger.paused"')) send('Debugger.resume');
+    // Node.js ignores this command if it comes before the wait has begun, and then waits for ever.
+    if (message.includes('.waitingForDebugger"')) send('Runtime.runIfWaitingForDebugger');
   });
   await once(socket, 'open');
   send('Debugger.enable');
-  send('Runtime.runIfWaitingForDebugger');
+  send('NodeRuntime.enable');
   await expect.poll(() => child.text(), { timeout: 25_000 }).toContain('running!');
 }
 
