@@ -6,6 +6,7 @@
 import { realProcess } from '../../../system/built-ins/modules.ts';
 import { isUnderRunner } from './error-listeners.ts';
 import { isMock } from './is-mock.ts';
+import { errorBeforeExit } from './uncaught-errors.ts';
 import { microtasksDone } from '../process/microtasks-done.ts';
 import { ProcessExit } from '../process/process-exit.ts';
 import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
@@ -86,7 +87,8 @@ function end(caller: VirtualProcess, code: number, call = `process.exit(${code})
   if (caller.isOver) throw exit;
   // This keeps the globals replaced until the error has been caught or dropped.
   caller.world.running();
-  if (caller.survived !== undefined) failRun(caller, caller.survived.error);
+  const earlier = errorBeforeExit(caller);
+  if (earlier !== undefined) failRun(caller, earlier.error);
   else if (code !== 0) failRun(caller, new Error(`it called ${call}`));
   caller.exit();
   throw exit;
