@@ -12,7 +12,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
-import { release } from '../../../src/model/release.ts';
+import manifest from '../../../package.json' with { type: 'json' };
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import {
   chromium,
@@ -77,7 +77,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
 
   it("shows the node's release", async () => {
     await page.goto(base);
-    await expectSeen(page, `Folkmoot ${release} as n1 sees it`);
+    await expectSeen(page, `Folkmoot ${manifest.version} as n1 sees it`);
   });
 
   it('shows services as they come, change and go, the worst first, without a reload', async () => {
