@@ -1,7 +1,7 @@
 /** The thread starts whatever flags its process has, and whichever files were copied. */
 // @module-tag long
 
-import { cpSync, unlinkSync } from 'node:fs';
+import { cpSync, realpathSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { describe, expect, it } from 'vitest';
@@ -148,7 +148,8 @@ it.each(['folkmoot/dist/workers/hub.cjs', 'piscina', 're2js'])(
     using project = new HostProject(files, Object.keys(manifest.dependencies));
     for (const name of ['package.json', 'dist']) {
       const filter = (path: string): boolean => !/(?:\.map|\.ts|agent)$/.test(path);
-      cpSync(join(repository, name), project.path(`node_modules/folkmoot/${name}`), {
+      // Among a release's files, `dist` is a link. A copy of that link would let this test damage the real build.
+      cpSync(realpathSync(join(repository, name)), project.path(`node_modules/folkmoot/${name}`), {
         recursive: true,
         filter,
       });
