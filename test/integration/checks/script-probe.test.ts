@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
 import { hasExited } from '../../support/machine/processes.ts';
@@ -38,6 +39,9 @@ describe('a script check', () => {
     const printed: string[] = [];
     const ended = runScriptProbe(probe, timeout.signal, (one) => printed.push(one));
     await pidIn(file);
+    // The output is in the pipe by now. Node.js reads it in the whole turn between these two.
+    await nextTurn();
+    await nextTurn();
     timeout.abort();
     expect(printed).toEqual([expect.stringMatching(/^asking with (?!open-sesame)/)]);
     await ended;
