@@ -1,6 +1,6 @@
 /** The scenes of test/interop/power-loss, with many cuts and on both file systems. */
 
-import { errorMessage } from '../src/model/error-message.ts';
+import { errorMessage } from '../src/utils/error-message.ts';
 import { playAgents } from '../test/interop/power-loss/agents.ts';
 import { canCutPower } from '../test/interop/power-loss/disk.ts';
 import { playLog } from '../test/interop/power-loss/log.ts';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 
-import { errorMessage } from '../src/model/error-message.ts';
+import { errorMessage } from '../src/utils/error-message.ts';
 import { stories } from '../test/property/recovery/stories.ts';
 import { tellStory } from '../test/property/recovery/tell.ts';
 import { stressScenario } from './support/scenario.ts';

@@ -2,8 +2,8 @@
  * The cluster as the agent reported it. Unchanged objects keep their identity, so their rows are not rendered again.
  */
 
-import type { PartitionCounts } from '../src/model/partition-status.ts';
-import { nameKey, nodeRecordService } from '../src/model/service.ts';
+import type { PartitionCounts } from '../src/model/services/partition-status.ts';
+import { nameKey, nodeRecordService } from '../src/model/services/service.ts';
 import type {
   AllMessage,
   LiveMessage,

@@ -2,7 +2,11 @@
 
 import type { JSX } from 'preact';
 
-import { instanceStatusOf, troubleOf, worstInstanceFirst } from '../src/model/service-summary.ts';
+import {
+  instanceStatusOf,
+  troubleOf,
+  worstInstanceFirst,
+} from '../src/model/services/service-summary.ts';
 import type { ShownInstance, ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { Outputs, useOutputs } from './outputs.tsx';

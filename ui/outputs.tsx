@@ -2,8 +2,8 @@
 
 import type { JSX } from 'preact';
 
-import { changesText } from '../src/model/status-history.ts';
-import type { OutputsAnswer, StatusChange } from '../src/model/status-history.ts';
+import { changesText } from '../src/model/services/status-history.ts';
+import type { OutputsAnswer, StatusChange } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Mark, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';

@@ -2,13 +2,13 @@
 
 import type { JSX } from 'preact';
 
-import { countsText, troublesOf } from '../src/model/partition-status.ts';
+import { countsText, troublesOf } from '../src/model/services/partition-status.ts';
 import type {
   PartitionCounts,
   PartitionReport,
   PartitionServer,
   PartitionStatus,
-} from '../src/model/partition-status.ts';
+} from '../src/model/services/partition-status.ts';
 import { Mark, Rows, search } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { placeOf } from './summaries.ts';

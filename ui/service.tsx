@@ -3,11 +3,15 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { nameKey } from '../src/model/service.ts';
-import type { CheckOutput } from '../src/model/service.ts';
-import { instanceStatusOf, troubleOf, worstInstanceFirst } from '../src/model/service-summary.ts';
-import { formatAge, troubleAgeMs } from '../src/model/status-history.ts';
-import type { OutputsAnswer } from '../src/model/status-history.ts';
+import { nameKey } from '../src/model/services/service.ts';
+import type { CheckOutput } from '../src/model/services/service.ts';
+import {
+  instanceStatusOf,
+  troubleOf,
+  worstInstanceFirst,
+} from '../src/model/services/service-summary.ts';
+import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts';
+import type { OutputsAnswer } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { Outputs, useOutputs } from './outputs.tsx';

@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { byCondition } from '../src/model/service-summary.ts';
+import { byCondition } from '../src/model/services/service-summary.ts';
 import type { ShownCluster } from './cluster.ts';
 import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';

@@ -1,15 +1,15 @@
 /** Computes the summary row of each service and each node. */
 
-import { isLongGone } from '../src/model/long-gone.ts';
-import { withPartitions } from '../src/model/partition-status.ts';
-import type { PartitionCounts } from '../src/model/partition-status.ts';
+import { isLongGone } from '../src/model/members/long-gone.ts';
+import { withPartitions } from '../src/model/services/partition-status.ts';
+import type { PartitionCounts } from '../src/model/services/partition-status.ts';
 import {
   conditionOf,
   instanceStatusOf,
   troubleOf,
   troublesText,
-} from '../src/model/service-summary.ts';
-import type { ServiceCondition } from '../src/model/service-summary.ts';
+} from '../src/model/services/service-summary.ts';
+import type { ServiceCondition } from '../src/model/services/service-summary.ts';
 import type { ShownInstance, ShownNode } from '../src/ports/ui/protocol.ts';
 
 export interface ServiceOverview extends ServiceCondition {

@@ -2,7 +2,7 @@
 
 import type { AgentKind, Agent, AgentOptions, Profile } from './agent.ts';
 import { launch } from './agent.ts';
-import { errorMessage } from '../../src/model/error-message.ts';
+import { errorMessage } from '../../src/utils/error-message.ts';
 import { pause, until } from '../harness/pause.ts';
 import type { Peer } from '../../test/support/machine/peer-records.ts';
 import { observe } from './watcher.ts';

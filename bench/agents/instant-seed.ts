@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-import type { NodeEntry } from '../../src/model/message.ts';
+import type { NodeEntry } from '../../src/model/messages/message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { sealStream, StreamReader } from '../../src/wire/stream.ts';
 import { startCrowd } from '../rpc/crowd.ts';

@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import type { NodeEntry, StreamMessage } from '../../src/model/message.ts';
+import type { NodeEntry, StreamMessage } from '../../src/model/messages/message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { encodeMessage } from '../../src/wire/memberlist-writer.ts';
 import { openPacket, sealPacket } from '../../src/wire/packet.ts';

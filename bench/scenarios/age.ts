@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import { nodeStateNumbers } from '../../src/model/member.ts';
-import { ownVersions, versionsToBytes } from '../../src/model/versions.ts';
+import { nodeStateNumbers } from '../../src/model/members/member.ts';
+import { ownVersions, versionsToBytes } from '../../src/model/members/versions.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { sealStream } from '../../src/wire/stream.ts';
 import { withCluster } from '../agents/cluster.ts';

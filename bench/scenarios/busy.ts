@@ -1,6 +1,6 @@
 /** How well clients choose among instances whose queues are in use. */
 
-import { seededRandom } from '../../src/model/random.ts';
+import { seededRandom } from '../../src/utils/random.ts';
 import { drawScene } from '../clients/busy-fleet/drawn-scenes.ts';
 import { isClearlyWorse } from '../clients/busy-fleet/model.ts';
 import type { Outcome } from '../clients/busy-fleet/model.ts';

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
-import { seededRandom } from '../../src/model/random.ts';
+import { seededRandom } from '../../src/utils/random.ts';
 import { Crew } from '../../test/support/processes/crew.ts';
 import { contenders } from '../clients/uneven-fleet/contenders.ts';
 import type { Answer, Contender } from '../clients/uneven-fleet/contenders.ts';

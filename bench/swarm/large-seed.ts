@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 import { capabilityKey, capabilityOf } from '../../src/catalogue/capability.ts';
-import type { OwnerDelta } from '../../src/model/catalogue-message.ts';
-import type { PushPull, StreamMessage } from '../../src/model/message.ts';
+import type { OwnerDelta } from '../../src/model/messages/catalogue-message.ts';
+import type { PushPull, StreamMessage } from '../../src/model/messages/message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { sealStream, StreamReader } from '../../src/wire/stream.ts';
 import { freePort } from '../../test/support/machine/ports.ts';

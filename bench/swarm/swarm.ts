@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { capabilityKey, capabilityOf } from '../../src/catalogue/capability.ts';
-import type { OwnerDelta } from '../../src/model/catalogue-message.ts';
+import type { OwnerDelta } from '../../src/model/messages/catalogue-message.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../src/wire/service-record.ts';
 import { OrderedChild } from '../../test/support/processes/ordered-child.ts';

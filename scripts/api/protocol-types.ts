@@ -10,12 +10,12 @@ const protocolSources: readonly string[] = [
   'src/coordinates/',
   'src/core/',
   'src/wire/',
-  'src/model/catalogue-message.ts',
-  'src/model/fact.ts',
-  'src/model/lamport.ts',
-  'src/model/message.ts',
-  'src/model/refusal-report.ts',
-  'src/model/serf-message.ts',
+  'src/model/messages/catalogue-message.ts',
+  'src/model/members/fact.ts',
+  'src/model/members/lamport.ts',
+  'src/model/messages/message.ts',
+  'src/model/messages/refusal-report.ts',
+  'src/model/messages/serf-message.ts',
   'src/ports/rpc/protocol.ts',
 ];
 

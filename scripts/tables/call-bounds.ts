@@ -20,7 +20,7 @@ export const callSections: Sections = {
         'registry/options/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
         'registry/partitions/claim.ts': ['{countMax} partitions of a service'],
         'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],
-        'model/service.ts': [
+        'model/services/service.ts': [
           '{serviceNameLengthMax} characters in the name of a service',
           '{serviceAddressBytesMax} in the address of a service',
           '{weightMax} as the weight of a service',
@@ -33,7 +33,9 @@ export const callSections: Sections = {
     },
     {
       seen: 'The call fails with `ERR_TAGS_SIZE`',
-      bounds: { 'model/message-bounds.ts': ['{metaBytesMax} of encoded tags for one node'] },
+      bounds: {
+        'model/messages/message-bounds.ts': ['{metaBytesMax} of encoded tags for one node'],
+      },
     },
     {
       seen: 'The wait ends, and the events are delivered',
@@ -118,7 +120,7 @@ export const callSections: Sections = {
     {
       seen: 'The node shuts down with `ERR_WORKER`',
       bounds: {
-        'model/machine-defaults.ts': [
+        'options/machine-defaults.ts': [
           '{restartsMax} restarts of the worker thread in {windowMs}. Each restart is delayed by {backoffMsMin} to {backoffMsMax}',
         ],
       },

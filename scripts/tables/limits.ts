@@ -1,8 +1,8 @@
 /** What can be set of the protocol and the registry: defaults, maxima and meaning. */
 
 import type { ProtocolTiming } from '../../src/core/options.ts';
-import { timerMsMax } from '../../src/model/timer.ts';
-import type { OptionTable } from '../../src/model/option-table.ts';
+import { timerMsMax } from '../../src/utils/timer.ts';
+import type { OptionTable } from '../../src/options/option-table.ts';
 import { limitOptions } from '../../src/node/options/limits.ts';
 import { profiles } from '../../src/node/options/profiles.ts';
 import { registryLimitOptions } from '../../src/registry/options/registry-options.ts';

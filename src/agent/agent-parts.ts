@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import type { Tags } from '../model/member.ts';
+import type { Tags } from '../model/members/member.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import type { AgentEvent } from '../ports/rpc/backend.ts';
 import type { LogLevel } from '../ports/rpc/log-level.ts';

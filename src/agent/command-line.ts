@@ -3,7 +3,7 @@
 import { Command, CommanderError, Option } from 'commander';
 import type { HelpConfiguration } from 'commander';
 
-import { nearestText } from '../model/known-options.ts';
+import { nearestText } from '../options/known-options.ts';
 import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';
 import type { CommandContext } from './commands/command-context.ts';
 import { escapedAsJson, printable } from './commands/printable.ts';

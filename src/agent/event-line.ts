@@ -2,8 +2,8 @@
 
 import { styleText } from 'node:util';
 
-import { formatAddress } from '../model/address.ts';
-import type { Member } from '../model/member.ts';
+import { formatAddress } from '../model/addresses/address.ts';
+import type { Member } from '../model/members/member.ts';
 import { printable } from './commands/printable.ts';
 
 export type LineKind =

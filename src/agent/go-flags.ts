@@ -2,7 +2,7 @@
 
 import type { Option } from 'commander';
 
-import { booleanOf } from '../model/boolean-text.ts';
+import { booleanOf } from '../options/boolean-text.ts';
 import { FolkmootError } from '../model/error.ts';
 import { isHelpFlag, readFlags } from './read-flags.ts';
 

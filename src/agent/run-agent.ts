@@ -3,8 +3,8 @@
 import { filter, firstValueFrom, from, map, merge, Subject } from 'rxjs';
 import type { Observable, Subscription } from 'rxjs';
 
-import { Deferred } from '../model/deferred.ts';
-import { errorMessage } from '../model/error-message.ts';
+import { Deferred } from '../utils/deferred.ts';
+import { errorMessage } from '../utils/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { abortable } from '../node/abort.ts';
 import type { CloseReason } from '../node/api.ts';

@@ -7,7 +7,7 @@
 import { write, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 
-import { errorCode, errorMessage } from '../model/error-message.ts';
+import { errorCode, errorMessage } from '../utils/error-message.ts';
 import { letGoOfTerminal } from './standard-stream.ts';
 
 /** Maximum size of the text that waits to be written. Further text is dropped. */

@@ -1,6 +1,6 @@
 /** Parses the options for server addresses and credentials. */
 
-import { matching, optional } from '../model/option-table.ts';
+import { matching, optional } from '../options/option-table.ts';
 import { optionError } from '../node/options/option-values.ts';
 import { shownValue } from '../system/secrets.ts';
 

@@ -4,7 +4,7 @@
  * services again.
  */
 
-import type { CheckOutput, ServiceRecord } from '../model/service.ts';
+import type { CheckOutput, ServiceRecord } from '../model/services/service.ts';
 
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {

@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckTls } from '../checks/check-spec.ts';
-import { reasonOf } from '../model/check-result.ts';
-import { Deferred } from '../model/deferred.ts';
-import { FailureTexts } from '../model/failure-texts.ts';
-import { optionError } from '../model/option-error.ts';
+import { reasonOf } from '../model/checks/check-result.ts';
+import { Deferred } from '../utils/deferred.ts';
+import { FailureTexts } from '../utils/failure-texts.ts';
+import { optionError } from '../options/option-error.ts';
 import { parseTls } from '../registry/options/tls-input.ts';
 import { answerTimeout } from '../system/answer-timeout.ts';
 import { within } from '../system/within.ts';

@@ -3,7 +3,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import { parseJson } from './entry-json.ts';
 
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */

@@ -5,10 +5,10 @@
  */
 
 import type { CommandResult } from '../core/output.ts';
-import { reasonOf } from '../model/check-result.ts';
+import { reasonOf } from '../model/checks/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
-import { nodeRecordService } from '../model/service.ts';
-import type { CheckOutput, ServiceRecord } from '../model/service.ts';
+import { nodeRecordService } from '../model/services/service.ts';
+import type { CheckOutput, ServiceRecord } from '../model/services/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { decodeServiceRecord } from '../wire/service-record.ts';
 import type { Backend, Entry } from './backend.ts';

@@ -7,13 +7,13 @@
 import { setMaxListeners } from 'node:events';
 
 import { abortable } from '../node/abort.ts';
-import { backOffMs } from '../model/back-off.ts';
-import { Deferred } from '../model/deferred.ts';
+import { backOffMs } from '../utils/back-off.ts';
+import { Deferred } from '../utils/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
-import { FailureTexts } from '../model/failure-texts.ts';
-import type { Random } from '../model/random.ts';
+import { FailureTexts } from '../utils/failure-texts.ts';
+import type { Random } from '../utils/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { reasonOf } from '../model/check-result.ts';
+import { reasonOf } from '../model/checks/check-result.ts';
 import { answerTimeout } from '../system/answer-timeout.ts';
 import type { Backend, Sink } from './backend.ts';
 import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';

@@ -3,11 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
-import { optionError } from '../model/option-error.ts';
-import { checked, duration, optional, readOptions } from '../model/option-table.ts';
-import type { OptionTable, OptionValues } from '../model/option-table.ts';
-import { isServiceAddress } from '../model/service.ts';
-import { timerMsMax } from '../model/timer.ts';
+import { optionError } from '../options/option-error.ts';
+import { checked, duration, optional, readOptions } from '../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../options/option-table.ts';
+import { isServiceAddress } from '../model/services/service.ts';
+import { timerMsMax } from '../utils/timer.ts';
 import { resolveLogger } from '../node/logger.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { isWildcard, parseName } from '../node/options/option-values.ts';

@@ -3,7 +3,7 @@
  * queued during an outage do. A server that is merely busy answers some requests, so its callers keep waiting.
  */
 
-import { Deferred } from '../model/deferred.ts';
+import { Deferred } from '../utils/deferred.ts';
 import type { Clock } from '../registry/clock.ts';
 import { answerTimeout } from '../system/answer-timeout.ts';
 

@@ -1,6 +1,6 @@
 /** The member tag that announces support for the service catalogue. It also carries the member's epoch. */
 
-import type { Tags } from '../model/member.ts';
+import type { Tags } from '../model/members/member.ts';
 import { epochMax } from './order.ts';
 
 /** The key of the catalogue tag. The tag's value is `<protocol versions>:<epoch in base 36>`, such as `1-2:k3f9`. */

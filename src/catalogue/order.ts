@@ -1,6 +1,6 @@
 /** Defines the order of the changes to a member's services: first by epoch, then by version. */
 
-import type { OwnerHead } from '../model/catalogue-message.ts';
+import type { OwnerHead } from '../model/messages/catalogue-message.ts';
 
 /** A point in the history of a member's services: an epoch and a version in that epoch. */
 export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;

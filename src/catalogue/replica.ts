@@ -3,7 +3,7 @@
  * decoded records. The engine's supervisor keeps one with the original bytes, from which a restarted engine resumes.
  */
 
-import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
+import type { CatalogueEntry, OwnerDelta } from '../model/messages/catalogue-message.ts';
 import { resumeVersionSkip } from './order.ts';
 
 /** All services of one member. `epoch` rises when the member restarts. `version` rises when a service changes. */

@@ -1,6 +1,6 @@
 /** A read-only view of the service catalogue: each member's services, and their latest known version. */
 
-import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
+import type { OwnerDelta, OwnerHead } from '../model/messages/catalogue-message.ts';
 
 /** How many services a node stores, and how it has replicated them. */
 export interface CatalogueStats {

@@ -5,11 +5,11 @@
 
 import { checkRetryMs } from '../machines/check-machine.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { isFrom } from '../model/check-kinds.ts';
-import { randomInteger } from '../model/random.ts';
-import type { Random } from '../model/random.ts';
-import type { CheckStatus } from '../model/service.ts';
-import { timerDelay } from '../model/timer.ts';
+import { isFrom } from '../model/checks/check-kinds.ts';
+import { randomInteger } from '../utils/random.ts';
+import type { Random } from '../utils/random.ts';
+import type { CheckStatus } from '../model/services/service.ts';
+import { timerDelay } from '../utils/timer.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { Closer } from './closer.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';

@@ -1,7 +1,7 @@
 /** Type definitions for validated health checks. A check is plain data, so it can be sent to another thread. */
 
-import type { CheckTiming } from '../model/machine-defaults.ts';
-import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/service.ts';
+import type { CheckTiming } from '../options/machine-defaults.ts';
+import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/services/service.ts';
 
 /** Maximum value of any duration in a check's options: 100 years. */
 export const checkTimeMsMax = 100 * 365 * 24 * 3_600_000;

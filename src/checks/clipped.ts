@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer';
 
-import { withoutCredentials } from '../model/check-result.ts';
+import { withoutCredentials } from '../model/checks/check-result.ts';
 import { limits } from '../wire/limits.ts';
 
 /** Maximum size of a stored check output, in bytes of UTF-8. */

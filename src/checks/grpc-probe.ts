@@ -10,7 +10,7 @@ import type {
 import type { Socket } from 'node:net';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { ownCheckHeader } from '../model/check-kinds.ts';
+import { ownCheckHeader } from '../model/checks/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Closer } from './closer.ts';
 import { encodeHealthRequest, readHealthResponse } from './grpc-health.ts';

@@ -1,6 +1,6 @@
 /** Timers for checks, built on Node.js timers. They do not keep the process alive. */
 
-import { timerMsMax } from '../model/timer.ts';
+import { timerMsMax } from '../utils/timer.ts';
 
 /** Timer functions as XState expects them. */
 export interface TimerFunctions {

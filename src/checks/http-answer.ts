@@ -5,7 +5,7 @@
 
 import { Buffer } from 'node:buffer';
 
-import type { CheckStatus } from '../model/service.ts';
+import type { CheckStatus } from '../model/services/service.ts';
 
 /** Maximum number of bytes of a response body to read and search. The check does not wait for more. */
 export const checkBodyBytesMax = 64 * 1024;

@@ -5,7 +5,7 @@
  */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { ownCheckHeader } from '../model/check-kinds.ts';
+import { ownCheckHeader } from '../model/checks/check-kinds.ts';
 import { isSaturated } from '../system/heartbeat.ts';
 import type { Workload } from '../system/heartbeat.ts';
 import type { CheckProbe } from './check-spec.ts';

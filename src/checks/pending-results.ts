@@ -4,9 +4,9 @@
  * or a blocked main thread cannot hide a result.
  */
 
-import { Deferred } from '../model/deferred.ts';
-import type { PendingResult } from '../model/pending-result.ts';
-import type { CheckStatus } from '../model/service.ts';
+import { Deferred } from '../utils/deferred.ts';
+import type { PendingResult } from '../model/checks/pending-result.ts';
+import type { CheckStatus } from '../model/services/service.ts';
 import type { RunningCheck, TimerFunctions } from './running-check.ts';
 
 /** Maximum time for which a status that is worse than the published one waits for the disk. */

@@ -1,6 +1,6 @@
 /** Runs a check of any kind that needs no access to the main thread. */
 
-import type { KindFrom } from '../model/check-kinds.ts';
+import type { KindFrom } from '../model/checks/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { Closer } from './closer.ts';
 import { runGrpcProbe } from './grpc-probe.ts';

@@ -1,10 +1,10 @@
 /** The messages between the main thread and the registrar, which manages services and checks in the worker thread. */
 
-import type { KindFrom } from '../model/check-kinds.ts';
+import type { KindFrom } from '../model/checks/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
-import type { PendingResult } from '../model/pending-result.ts';
-import type { CheckStatus } from '../model/service.ts';
-import type { OutputsAnswer } from '../model/status-history.ts';
+import type { PendingResult } from '../model/checks/pending-result.ts';
+import type { CheckStatus } from '../model/services/service.ts';
+import type { OutputsAnswer } from '../model/services/status-history.ts';
 import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
 import { scriptFault } from '../system/script-fault.ts';
 import {

@@ -1,7 +1,7 @@
 /** The options that the service clients have in common, and their defaults. */
 
-import type { NoFields } from '../model/every-field.ts';
-import { optionError } from '../model/option-error.ts';
+import type { NoFields } from '../utils/every-field.ts';
+import { optionError } from '../options/option-error.ts';
 import {
   boolean,
   duration,
@@ -10,15 +10,15 @@ import {
   optional,
   readOptions,
   string,
-} from '../model/option-table.ts';
-import type { OptionTable, OptionValues } from '../model/option-table.ts';
-import { parseChoice } from '../model/parse-option.ts';
+} from '../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../options/option-table.ts';
+import { parseChoice } from '../options/parse-option.ts';
 import type { Registry, ResolveOptions, ServiceMeta } from '../registry/api.ts';
-import { strategies as registryStrategies } from '../model/strategies.ts';
-import { timerDelay } from '../model/timer.ts';
+import { strategies as registryStrategies } from '../model/services/strategies.ts';
+import { timerDelay } from '../utils/timer.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
-import { parseWhere } from '../model/where.ts';
+import { parseWhere } from '../options/where.ts';
 import { parseOutlierDetection } from './outliers/outlier-options.ts';
 import type { OutlierDetectionOptions } from './outliers/outlier-options.ts';
 import { retryBudgetOptions } from './routing/retry-budget.ts';

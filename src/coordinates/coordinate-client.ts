@@ -1,6 +1,6 @@
 /** Updates the network coordinate of one node from the round-trip times that the node measures. */
 
-import type { Random } from '../model/random.ts';
+import type { Random } from '../utils/random.ts';
 import type { CoordinateConfig } from './coordinate-config.ts';
 import type { Coordinate } from './coordinate.ts';
 import {

@@ -4,7 +4,7 @@
  * adds a latency filter and gravity (Ledlie et al., 2007).
  */
 
-import type { Random } from '../model/random.ts';
+import type { Random } from '../utils/random.ts';
 import type { CoordinateConfig } from './coordinate-config.ts';
 
 /** An immutable network coordinate. All fields except `error` are in seconds. */

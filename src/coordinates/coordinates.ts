@@ -1,6 +1,6 @@
 /** The network coordinates that this node knows: its own, which it computes, and those that other members report. */
 
-import type { Random } from '../model/random.ts';
+import type { Random } from '../utils/random.ts';
 import { CoordinateClient } from './coordinate-client.ts';
 import type { CoordinateVerdict } from './coordinate-client.ts';
 import { defaultCoordinateConfig } from './coordinate-config.ts';

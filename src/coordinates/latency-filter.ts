@@ -1,6 +1,6 @@
 /** Smooths the round-trip times to each node by taking their median, so that one slow answer has no effect. */
 
-import { BoundedMap } from '../model/bounded-map.ts';
+import { BoundedMap } from '../utils/bounded-map.ts';
 
 export class LatencyFilter {
   readonly #size: number;

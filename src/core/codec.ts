@@ -1,10 +1,10 @@
 /** The interface for encoding and decoding messages. `wire/` implements it, so the engine never parses bytes. */
 
 import type { Coordinate } from '../coordinates/coordinate.ts';
-import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
-import type { PacketMessage } from '../model/message.ts';
-import type { QueryFilter, SerfMessage } from '../model/serf-message.ts';
-import type { Tags } from '../model/member.ts';
+import type { OwnerDelta, OwnerHead } from '../model/messages/catalogue-message.ts';
+import type { PacketMessage } from '../model/messages/message.ts';
+import type { QueryFilter, SerfMessage } from '../model/messages/serf-message.ts';
+import type { Tags } from '../model/members/member.ts';
 
 /** The result of decoding untrusted bytes: either a value, or the reason why the bytes are invalid. */
 export type Decoded<T> =

@@ -1,6 +1,6 @@
 /** Restarts a crashed engine from a checkpoint. The checkpoint holds the members and the clocks. */
 
-import type { Member } from '../model/member.ts';
+import type { Member } from '../model/members/member.ts';
 import type { EngineScope, Writes } from './scopes.ts';
 import { broadcastJoinIntent } from './membership/members.ts';
 import { announceSelf } from './membership/nodes.ts';

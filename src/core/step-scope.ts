@@ -1,6 +1,6 @@
 /** A subset of `Context`. The classes that `Context` imports use this subset, to avoid an import cycle. */
 
-import type { Random } from '../model/random.ts';
+import type { Random } from '../utils/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';

@@ -1,10 +1,10 @@
 /** Counters and measurements of an engine. They are only for `stats()`; no decision depends on them. */
 
-import type { Fact } from '../model/fact.ts';
-import { Histogram } from '../model/histogram.ts';
-import type { HistogramCounts } from '../model/histogram.ts';
-import { Sampler } from '../model/samples.ts';
-import type { Samples } from '../model/samples.ts';
+import type { Fact } from '../model/members/fact.ts';
+import { Histogram } from '../utils/histogram.ts';
+import type { HistogramCounts } from '../utils/histogram.ts';
+import { Sampler } from '../utils/samples.ts';
+import type { Samples } from '../utils/samples.ts';
 import type { DropReason } from './codec.ts';
 
 /** The Serf and memberlist metrics that have no field of their own in `stats()`. */

@@ -3,11 +3,11 @@
  * message. The time matters, because the address of a node that has left or failed is often reused.
  */
 
-import { formatAddress } from '../model/address.ts';
-import type { Address } from '../model/address.ts';
-import type { Fact } from '../model/fact.ts';
-import { parseHostPort } from '../model/host-port.ts';
-import type { Member } from '../model/member.ts';
+import { formatAddress } from '../model/addresses/address.ts';
+import type { Address } from '../model/addresses/address.ts';
+import type { Fact } from '../model/members/fact.ts';
+import { parseHostPort } from '../model/addresses/host-port.ts';
+import type { Member } from '../model/members/member.ts';
 
 /** Maximum time by which a node's message can arrive before the news that the node is alive. */
 const aheadMsMax = 10_000;

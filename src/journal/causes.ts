@@ -4,7 +4,7 @@
  * returns copies, and leaves the facts in the engine and in recordings unchanged.
  */
 
-import type { Cause, Fact, Grounds } from '../model/fact.ts';
+import type { Cause, Fact, Grounds } from '../model/members/fact.ts';
 
 /** Adds details to the causes of membership changes. Pass every change to `complete`, in order. */
 export class Causes {

@@ -3,13 +3,13 @@
  * module compares the known members with a checkpoint, and records the differences as ordinary `Fact`s.
  */
 
-import { sameAddress } from '../model/address.ts';
-import { evolve } from '../model/evolve.ts';
-import type { Members } from '../model/evolve.ts';
-import type { Cause, Fact, NodeDescription } from '../model/fact.ts';
-import { sameTags } from '../model/member.ts';
-import type { Member, MemberState, NodeState } from '../model/member.ts';
-import { isLive, lifecycleStateOf } from '../model/status-change.ts';
+import { sameAddress } from '../model/addresses/address.ts';
+import { evolve } from '../model/members/evolve.ts';
+import type { Members } from '../model/members/evolve.ts';
+import type { Cause, Fact, NodeDescription } from '../model/members/fact.ts';
+import { sameTags } from '../model/members/member.ts';
+import type { Member, MemberState, NodeState } from '../model/members/member.ts';
+import { isLive, lifecycleStateOf } from '../model/members/status-change.ts';
 import { sameDescription } from './same-member.ts';
 
 /**

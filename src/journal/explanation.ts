@@ -1,6 +1,6 @@
 /** Explains the status of a member by listing the facts that led to it, with their causes. */
 
-import type { Fact } from '../model/fact.ts';
+import type { Fact } from '../model/members/fact.ts';
 import { AddressBook } from './address-book.ts';
 import type { Journal, JournalEntry } from './journal.ts';
 import { isMissed, Narrator } from './narrator.ts';

@@ -3,10 +3,10 @@
  * as it was before the oldest of those facts. Applying the facts to the base gives the current member list.
  */
 
-import { evolve } from '../model/evolve.ts';
-import type { Members } from '../model/evolve.ts';
-import type { Fact } from '../model/fact.ts';
-import type { Member } from '../model/member.ts';
+import { evolve } from '../model/members/evolve.ts';
+import type { Members } from '../model/members/evolve.ts';
+import type { Fact } from '../model/members/fact.ts';
+import type { Member } from '../model/members/member.ts';
 
 /** Default number of entries. A full journal takes a few megabytes, and covers an hour or more in a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;

@@ -1,9 +1,9 @@
 /** Describes the history of one node in English, as a series of steps. A step is a change and its consequences. */
 
-import { evolve } from '../model/evolve.ts';
-import type { Members } from '../model/evolve.ts';
-import type { Fact } from '../model/fact.ts';
-import type { Member, MemberStatus } from '../model/member.ts';
+import { evolve } from '../model/members/evolve.ts';
+import type { Members } from '../model/members/evolve.ts';
+import type { Fact } from '../model/members/fact.ts';
+import type { Member, MemberStatus } from '../model/members/member.ts';
 import type { AddressBook } from './address-book.ts';
 import type { JournalEntry } from './journal.ts';
 import { consequenceText, sentenceOf } from './sentences.ts';

@@ -1,9 +1,9 @@
 /** Compares member records: either all fields, or only the fields of an alive message. */
 
-import { sameAddress } from '../model/address.ts';
-import { sameBytes } from '../model/bytes.ts';
-import { sameTags } from '../model/member.ts';
-import type { Member, Versions } from '../model/member.ts';
+import { sameAddress } from '../model/addresses/address.ts';
+import { sameBytes } from '../utils/bytes.ts';
+import { sameTags } from '../model/members/member.ts';
+import type { Member, Versions } from '../model/members/member.ts';
 
 /** Whether two records have the same content. */
 export function sameMember(a: Member, b: Member): boolean {

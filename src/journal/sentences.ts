@@ -1,10 +1,10 @@
 /** Formats facts as English sentences: what happened, which node reported it, and why. */
 
 import { capabilityKey } from '../catalogue/capability.ts';
-import { formatAddress, sameAddress } from '../model/address.ts';
-import type { Cause, Fact, NodeDescription, ProbeReport } from '../model/fact.ts';
-import type { LamportTime } from '../model/lamport.ts';
-import type { Member, Tags } from '../model/member.ts';
+import { formatAddress, sameAddress } from '../model/addresses/address.ts';
+import type { Cause, Fact, NodeDescription, ProbeReport } from '../model/members/fact.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
+import type { Member, Tags } from '../model/members/member.ts';
 import { durationText } from './time-text.ts';
 
 /** The context that is needed to describe a change of a member. */

@@ -1,7 +1,7 @@
 /** The history of the cluster as English sentences, in the order in which this node learned of the changes. */
 
-import type { Fact } from '../model/fact.ts';
-import type { Member } from '../model/member.ts';
+import type { Fact } from '../model/members/fact.ts';
+import type { Member } from '../model/members/member.ts';
 import { AddressBook } from './address-book.ts';
 import { explainsStatus } from './explanation.ts';
 import type { Journal, JournalEntry } from './journal.ts';

@@ -1,9 +1,9 @@
 /** The input of `checkMachine`. Its defaults are those of a registry's checks. */
 
-import { checkDefaults, ttlDefaults } from '../model/machine-defaults.ts';
-import { oneOf } from '../model/option-table.ts';
-import type { Parse } from '../model/option-table.ts';
-import type { CheckStatus } from '../model/service.ts';
+import { checkDefaults, ttlDefaults } from '../options/machine-defaults.ts';
+import { oneOf } from '../options/option-table.ts';
+import type { Parse } from '../options/option-table.ts';
+import type { CheckStatus } from '../model/services/service.ts';
 import { amount, readInput, share } from './machine-input.ts';
 import type { MachineInput } from './machine-input.ts';
 

@@ -1,10 +1,10 @@
 /** What `followMember` and `followMembers` read from. */
 
 import type { Subscribable } from 'xstate';
-import { isObject } from '../model/is-object.ts';
-import type { Member } from '../model/member.ts';
-import { optionError } from '../model/option-error.ts';
-import type { StatusChange } from '../model/status-change.ts';
+import { isObject } from '../utils/is-object.ts';
+import type { Member } from '../model/members/member.ts';
+import { optionError } from '../options/option-error.ts';
+import type { StatusChange } from '../model/members/status-change.ts';
 
 /** The parts of a node that `followMember` and `followMembers` need. A node and an observer both fit. */
 export interface FollowedNode {

@@ -71,8 +71,8 @@ export type {
   NodeFactKind,
   ProbeReport,
   RelayReport,
-} from '../model/fact.ts';
-export type { LamportTime } from '../model/lamport.ts';
+} from '../model/members/fact.ts';
+export type { LamportTime } from '../model/members/lamport.ts';
 export type {
   Member,
   MemberState,
@@ -80,7 +80,7 @@ export type {
   NodeState,
   Tags,
   Versions,
-} from '../model/member.ts';
-export type { CheckStatus } from '../model/service.ts';
-export type { LifecycleState, StatusChange } from '../model/status-change.ts';
+} from '../model/members/member.ts';
+export type { CheckStatus } from '../model/services/service.ts';
+export type { LifecycleState, StatusChange } from '../model/members/status-change.ts';
 export type { RestoredLogic } from './restored.ts';

@@ -1,8 +1,8 @@
 /** The events and the context of the lifecycle machine, and the functions that update the context. */
 
-import type { NodeFactKind } from '../model/fact.ts';
-import type { LamportTime } from '../model/lamport.ts';
-import type { NodeState } from '../model/member.ts';
+import type { NodeFactKind } from '../model/members/fact.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
+import type { NodeState } from '../model/members/member.ts';
 import type { Step } from './compile.ts';
 import type { MemberMachineEvent } from './member-machine.ts';
 import type { NodeMachineEvent } from './node-machine.ts';

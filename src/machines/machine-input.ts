@@ -4,12 +4,12 @@
  */
 
 import type { AnyStateMachine, EventFrom } from 'xstate';
-import { isObject } from '../model/is-object.ts';
-import { nearestText, refuseUnknown } from '../model/known-options.ts';
-import { optionError, rangeText } from '../model/option-error.ts';
-import type { Range } from '../model/option-error.ts';
-import type { Parse } from '../model/option-table.ts';
-import { warnOfUsage } from '../model/usage-warning.ts';
+import { isObject } from '../utils/is-object.ts';
+import { nearestText, refuseUnknown } from '../options/known-options.ts';
+import { optionError, rangeText } from '../options/option-error.ts';
+import type { Range } from '../options/option-error.ts';
+import type { Parse } from '../options/option-table.ts';
+import { warnOfUsage } from '../options/usage-warning.ts';
 
 /** The input of a machine. Each field has a default, so the whole input is optional too. */
 export type MachineInput<Options> =

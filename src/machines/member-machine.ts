@@ -1,8 +1,8 @@
 /** Serf's state machine for one member. It tracks whether the member is present, leaving or gone. */
 
 import { assign, setup } from 'xstate';
-import type { MemberFactKind } from '../model/fact.ts';
-import type { LamportTime } from '../model/lamport.ts';
+import type { MemberFactKind } from '../model/members/fact.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
 import { warnOfMissingNumbers } from './machine-input.ts';
 import { isNewerIntent } from './order.ts';
 

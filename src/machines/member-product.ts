@@ -1,8 +1,8 @@
 /** Combines a node's SWIM state and its Serf state into the status that users see. */
 
-import type { NodeFactKind } from '../model/fact.ts';
-import { memberStatus } from '../model/member.ts';
-import type { MemberState, MemberStatus, NodeState } from '../model/member.ts';
+import type { NodeFactKind } from '../model/members/fact.ts';
+import { memberStatus } from '../model/members/member.ts';
+import type { MemberState, MemberStatus, NodeState } from '../model/members/member.ts';
 import type { MemberMachineEvent } from './member-machine.ts';
 
 /** The two states that one member has at the same time: in `nodeMachine` (SWIM) and in `memberMachine` (Serf). */

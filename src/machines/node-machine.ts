@@ -1,7 +1,7 @@
 /** SWIM's state machine for one node, as in memberlist. Messages are ordered by incarnation. */
 
 import { and, assign, setup } from 'xstate';
-import type { NodeFactKind } from '../model/fact.ts';
+import type { NodeFactKind } from '../model/members/fact.ts';
 import { warnOfMissingNumbers } from './machine-input.ts';
 import { isNewerIncarnation } from './order.ts';
 

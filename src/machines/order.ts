@@ -1,7 +1,7 @@
 /** The rules that decide which message is newer. The state machines and the engine share them. */
 
-import type { LamportTime } from '../model/lamport.ts';
-import type { NodeState } from '../model/member.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
+import type { NodeState } from '../model/members/member.ts';
 
 /** Whether the received incarnation is higher than the known incarnation. An alive message must pass this test. */
 export function isNewerIncarnation(

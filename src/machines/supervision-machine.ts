@@ -1,8 +1,8 @@
 /** Decides whether and when a dead worker thread is restarted. */
 
 import { assign, setup } from 'xstate';
-import { backOffMs } from '../model/back-off.ts';
-import { supervisionDefaults } from '../model/machine-defaults.ts';
+import { backOffMs } from '../utils/back-off.ts';
+import { supervisionDefaults } from '../options/machine-defaults.ts';
 import { amount, readInput, warnOfMissingNumbers } from './machine-input.ts';
 import type { MachineInput } from './machine-input.ts';
 

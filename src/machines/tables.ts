@@ -1,7 +1,7 @@
 /** The engine's lookup tables for `nodeMachine` and `memberMachine`. The tables are compiled when this module loads. */
 
-import type { MemberFactKind, NodeFactKind } from '../model/fact.ts';
-import type { MemberState, NodeState } from '../model/member.ts';
+import type { MemberFactKind, NodeFactKind } from '../model/members/fact.ts';
+import type { MemberState, NodeState } from '../model/members/member.ts';
 import { compile } from './compile.ts';
 import type { StepTable } from './compile.ts';
 import { memberMachine } from './member-machine.ts';

@@ -1,6 +1,6 @@
 /** Checks and follows the `signal` option of the calls that wait. */
 
-import { optionError } from '../model/option-error.ts';
+import { optionError } from '../options/option-error.ts';
 import { untilAborted } from '../system/until-aborted.ts';
 
 /** The options of calls that wait for something. */

@@ -4,10 +4,10 @@ import type { Observable } from 'rxjs';
 
 import type { Journal } from '../journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
-import type { Address } from '../model/address.ts';
+import type { Address } from '../model/addresses/address.ts';
 import type { FolkmootError } from '../model/error.ts';
-import type { Member } from '../model/member.ts';
-import type { StatusChange } from '../model/status-change.ts';
+import type { Member } from '../model/members/member.ts';
+import type { StatusChange } from '../model/members/status-change.ts';
 import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
 import type { StateObservable } from '../streams/state-observable.ts';
 import type { RuntimeStats } from '../workers/runtime.ts';

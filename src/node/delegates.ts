@@ -6,12 +6,12 @@ import type {
   DelegateRequest,
   Verdict,
 } from '../core/membership/delegate-request.ts';
-import { errorMessage } from '../model/error-message.ts';
-import type { Member } from '../model/member.ts';
+import { errorMessage } from '../utils/error-message.ts';
+import type { Member } from '../model/members/member.ts';
 import type { MessageToValidate, NameConflict } from './messaging/inbox.ts';
 import type { NodeLogger } from './logger.ts';
-import { callback, choice, duration, nested } from '../model/option-table.ts';
-import type { OptionTable } from '../model/option-table.ts';
+import { callback, choice, duration, nested } from '../options/option-table.ts';
+import type { OptionTable } from '../options/option-table.ts';
 import { defaultLimits } from './options/profiles.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Runs a user's function (a "follower") once for each peer, and aborts the call when the peer goes away. */
 
-import { backOffMs } from '../model/back-off.ts';
-import { optionError } from '../model/option-error.ts';
+import { backOffMs } from '../utils/back-off.ts';
+import { optionError } from '../options/option-error.ts';
 import { withoutDeadline } from '../system/deadline.ts';
 import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';

@@ -2,7 +2,7 @@
 
 import { constants } from 'node:os';
 
-import { optionError } from '../model/option-error.ts';
+import { optionError } from '../options/option-error.ts';
 import { ownMark } from '../system/signals.ts';
 import type { StopSignal } from '../system/signals.ts';
 import type { FolkmootNode } from './api.ts';

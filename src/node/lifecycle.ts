@@ -6,7 +6,7 @@ import { createActor } from 'xstate';
 
 import { localNodeMachine } from '../machines/local-machine.ts';
 import type { LocalNodeEvent, LocalNodeState } from '../machines/local-machine.ts';
-import { Deferred } from '../model/deferred.ts';
+import { Deferred } from '../utils/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
 import { currentAndChanges } from '../system/current-value.ts';
 

@@ -7,9 +7,9 @@ import { isPromise } from 'node:util/types';
 
 import type Pino from 'pino';
 
-import { isError } from '../model/realms.ts';
+import { isError } from '../utils/realms.ts';
 import type { Note } from '../core/output.ts';
-import { optionError } from '../model/option-error.ts';
+import { optionError } from '../options/option-error.ts';
 
 /** A logger for a node, such as pino or winston. It needs only the methods `debug`, `info`, `warn` and `error`. */
 export type NodeLogger = {

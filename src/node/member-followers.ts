@@ -7,9 +7,9 @@ import { Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { LocalNodeState } from '../machines/local-machine.ts';
-import { formatAddress } from '../model/address.ts';
-import { refuseUnknown } from '../model/known-options.ts';
-import type { Member } from '../model/member.ts';
+import { formatAddress } from '../model/addresses/address.ts';
+import { refuseUnknown } from '../options/known-options.ts';
+import type { Member } from '../model/members/member.ts';
 import type { MemberEvent } from '../streams/member-events.ts';
 import type { StateObservable } from '../streams/state-observable.ts';
 import { Followers } from './follow.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../model/is-object.ts';
+import { isObject } from '../utils/is-object.ts';
 
 /** Lets a JavaScript caller pass a member where its name is wanted. */
 export function memberName(given: string): string {

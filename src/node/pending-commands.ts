@@ -2,7 +2,7 @@
 
 import type { Command } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';
-import { Deferred } from '../model/deferred.ts';
+import { Deferred } from '../utils/deferred.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CommandListener, Runtime } from '../workers/runtime.ts';
 import { abortable, admitSignal } from './abort.ts';

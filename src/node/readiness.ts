@@ -1,6 +1,6 @@
 /** Tracks whether a node is ready, which means that it has found its cluster. Any component can delay readiness. */
 
-import { Deferred } from '../model/deferred.ts';
+import { Deferred } from '../utils/deferred.ts';
 
 export class Readiness {
   readonly #delays = new Set<() => void>();

@@ -1,9 +1,9 @@
 /** Stops a node gracefully: runs the `beforeLeave` tasks, such as closing servers, and then leaves the cluster. */
 
 import type { FolkmootError } from '../model/error.ts';
-import { refuseMistyped } from '../model/known-options.ts';
-import { parseInteger } from '../model/parse-option.ts';
-import { timerMsMax } from '../model/timer.ts';
+import { refuseMistyped } from '../options/known-options.ts';
+import { parseInteger } from '../options/parse-option.ts';
+import { timerMsMax } from '../utils/timer.ts';
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 

@@ -1,6 +1,6 @@
 /** Computes digests of plain data, to compare the outputs of two runs without storing them. */
 
-import { isBytes, isMap, isSet } from '../model/realms.ts';
+import { isBytes, isMap, isSet } from '../utils/realms.ts';
 import type { KeyGuard } from './key-guard.ts';
 
 const offsetBasis = 0x811c9dc5;

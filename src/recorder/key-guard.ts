@@ -8,8 +8,8 @@ import { createHmac, randomBytes } from 'node:crypto';
 
 import type { Codec } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
-import { BoundedMap } from '../model/bounded-map.ts';
-import type { PacketMessage, StreamMessage } from '../model/message.ts';
+import { BoundedMap } from '../utils/bounded-map.ts';
+import type { PacketMessage, StreamMessage } from '../model/messages/message.ts';
 import { isKeyQuery, serfTypes } from '../wire/message-types.ts';
 
 /** Maximum number of encryption keys to hide in recordings. Beyond this limit, the oldest key is forgotten. */

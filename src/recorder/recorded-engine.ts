@@ -3,7 +3,7 @@
 import { Engine } from '../core/engine.ts';
 import type { Input } from '../core/input.ts';
 import type { Output } from '../core/output.ts';
-import { errorMessage } from '../model/error-message.ts';
+import { errorMessage } from '../utils/error-message.ts';
 import { Recorder } from './recorder.ts';
 import type { RecorderOptions } from './recorder.ts';
 

@@ -6,8 +6,8 @@ import { Packr } from 'msgpackr/pack';
 import type { Input } from '../core/input.ts';
 import type { EngineOptions } from '../core/options.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { Fact } from '../model/fact.ts';
-import type { Member } from '../model/member.ts';
+import type { Fact } from '../model/members/fact.ts';
+import type { Member } from '../model/members/member.ts';
 import { lengthBytes, Tape } from './tape.ts';
 
 /** The version of the format. Increase the version if a change would make Folkmoot misread older recordings. */

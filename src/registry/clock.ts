@@ -1,6 +1,6 @@
 /** The registry's clock on the main thread. Tests can replace the clock to control the time. */
 
-import { timerDelay } from '../model/timer.ts';
+import { timerDelay } from '../utils/timer.ts';
 import { withoutDeadline } from '../system/deadline.ts';
 import { processNow } from '../system/process-now.ts';
 

@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { nameKey } from '../model/service.ts';
+import { nameKey } from '../model/services/service.ts';
 import type { ServiceInstance } from './api.ts';
 import { mirrorIdMark, mirrorMark } from './lookup/identity.ts';
 

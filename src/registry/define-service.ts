@@ -1,9 +1,15 @@
 /** Declares a service: its name, and the schema of its metadata. */
 
-import type { NoFields } from '../model/every-field.ts';
-import { checked, optional, orDefault, parseOptions, wholeNumber } from '../model/option-table.ts';
-import type { OptionTable } from '../model/option-table.ts';
-import { partitionsMetaKey } from '../model/partitions-meta.ts';
+import type { NoFields } from '../utils/every-field.ts';
+import {
+  checked,
+  optional,
+  orDefault,
+  parseOptions,
+  wholeNumber,
+} from '../options/option-table.ts';
+import type { OptionTable } from '../options/option-table.ts';
+import { partitionsMetaKey } from '../model/services/partitions-meta.ts';
 import { checkedBySchema } from '../node/messaging/payload-codec.ts';
 import type { StandardSchema } from '../node/messaging/payload-codec.ts';
 import type { ServiceMeta } from './api.ts';

@@ -1,9 +1,9 @@
 /** Tells clients where to probe the machine of a node that has failed. */
 
 import { capableEpoch } from '../catalogue/capability.ts';
-import { unmapIp } from '../model/address.ts';
-import type { Address } from '../model/address.ts';
-import type { Member } from '../model/member.ts';
+import { unmapIp } from '../model/addresses/address.ts';
+import type { Address } from '../model/addresses/address.ts';
+import type { Member } from '../model/members/member.ts';
 import type { ServiceInstance } from './api.ts';
 
 export interface GossipAddresses {

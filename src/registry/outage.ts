@@ -2,7 +2,7 @@
 
 import { NEVER, switchMap, timer } from 'rxjs';
 
-import { Deferred } from '../model/deferred.ts';
+import { Deferred } from '../utils/deferred.ts';
 import { abortable } from '../node/abort.ts';
 import type { Registry } from './api.ts';
 import { systemClock } from './clock.ts';

@@ -3,8 +3,8 @@
  * must neither delay the program nor stay behind for good when it has refused a call.
  */
 
-import { backOffMs } from '../model/back-off.ts';
-import { errorCode } from '../model/error-message.ts';
+import { backOffMs } from '../utils/back-off.ts';
+import { errorCode } from '../utils/error-message.ts';
 import type { Registration } from './api.ts';
 import type { Clock } from './clock.ts';
 

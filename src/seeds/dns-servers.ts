@@ -2,7 +2,7 @@
 
 import { Resolver } from 'node:dns/promises';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import { resolverOption, searchNames } from './resolver-files.ts';
 
 /** The defaults for a query. The timeout doubles with each try, so a query waits about as long as the system's 10 s. */

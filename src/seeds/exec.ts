@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
 import { secretsOfCommand, secretsOfEnvironment, withoutSecrets } from '../system/secrets.ts';
 

@@ -3,8 +3,8 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 
-import { formatAddress } from '../model/address.ts';
-import { errorCode, errorMessage } from '../model/error-message.ts';
+import { formatAddress } from '../model/addresses/address.ts';
+import { errorCode, errorMessage } from '../utils/error-message.ts';
 import { loadTextFile } from '../system/read-text.ts';
 import type { RetryAfter } from '../system/retry-after.ts';
 import { withoutSecrets } from '../system/secrets.ts';

@@ -1,6 +1,6 @@
 /** Decides whether to join a pod, and at which address. */
 
-import { formatAddress, parseIp } from '../model/address.ts';
+import { formatAddress, parseIp } from '../model/addresses/address.ts';
 
 /** The fields of a Kubernetes pod that are needed to choose its address. */
 export interface Pod {

@@ -1,10 +1,10 @@
 /** The seed source `provider=k8s`, which finds pods by a selector. The syntax follows HashiCorp's go-discover. */
 
-import { booleanOf } from '../model/boolean-text.ts';
-import type { NoFields } from '../model/every-field.ts';
-import { optionError } from '../model/option-error.ts';
-import { checked, matching, parseOptions, string } from '../model/option-table.ts';
-import type { OptionTable } from '../model/option-table.ts';
+import { booleanOf } from '../options/boolean-text.ts';
+import type { NoFields } from '../utils/every-field.ts';
+import { optionError } from '../options/option-error.ts';
+import { checked, matching, parseOptions, string } from '../options/option-table.ts';
+import type { OptionTable } from '../options/option-table.ts';
 import { processNow } from '../system/process-now.ts';
 import { RetryAfter } from '../system/retry-after.ts';
 import { shownValue } from '../system/secrets.ts';

@@ -1,7 +1,7 @@
 /** Parses the seeds `exec=…` and `provider=…`, in the syntax of HashiCorp's go-discover. */
 
 import { FolkmootError } from '../model/error.ts';
-import { refuseUnknown } from '../model/known-options.ts';
+import { refuseUnknown } from '../options/known-options.ts';
 import { shownAddress } from '../system/secrets.ts';
 import { runForSeeds } from './exec.ts';
 import { kubernetesSource } from './kubernetes.ts';

@@ -1,6 +1,6 @@
 /** The interface of a seed source. A seed source returns addresses at which other members may be running. */
 
-import type { Address } from '../model/address.ts';
+import type { Address } from '../model/addresses/address.ts';
 
 /**
  * Returns addresses in the forms that `join` accepts, such as `10.0.0.5`, `[fd00::5]:7946` or a host name. `signal` is

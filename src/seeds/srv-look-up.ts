@@ -7,7 +7,7 @@ import type { SrvRecord } from 'node:dns';
 import type { Resolver } from 'node:dns/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import type { DnsServers } from './dns-servers.ts';
 
 /** The pause before a server that has answered with an error is asked again. */

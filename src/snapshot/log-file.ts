@@ -3,7 +3,7 @@
  * line. That line is removed before the next append, so that it cannot merge with the new data.
  */
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;

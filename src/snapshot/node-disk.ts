@@ -5,7 +5,7 @@ import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { errorCode } from '../model/error-message.ts';
+import { errorCode } from '../utils/error-message.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 export const nodeDisk: Disk = {

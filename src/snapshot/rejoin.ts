@@ -1,9 +1,9 @@
 /** Selects the members to contact when this node rejoins the cluster from its snapshot file. */
 
 import type { JoinTarget } from '../core/input.ts';
-import type { Address } from '../model/address.ts';
-import { shuffle } from '../model/random.ts';
-import type { Random } from '../model/random.ts';
+import type { Address } from '../model/addresses/address.ts';
+import { shuffle } from '../utils/random.ts';
+import type { Random } from '../utils/random.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 
 /**

@@ -3,11 +3,11 @@
  * Folkmoot can start from each other's files.
  */
 
-import type { Address } from '../model/address.ts';
-import { formatAddress, parseIp } from '../model/address.ts';
-import { lastLamportTime } from '../model/lamport.ts';
-import type { LamportTime } from '../model/lamport.ts';
-import { portMax } from '../model/default-ports.ts';
+import type { Address } from '../model/addresses/address.ts';
+import { formatAddress, parseIp } from '../model/addresses/address.ts';
+import { lastLamportTime } from '../model/members/lamport.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
+import { portMax } from '../model/addresses/default-ports.ts';
 
 export type ClockKind = 'clock' | 'event-clock' | 'query-clock';
 

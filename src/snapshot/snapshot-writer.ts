@@ -3,10 +3,10 @@
  * lines that must be appended. Can also produce the contents of a compacted file at any time. Does no I/O.
  */
 
-import type { Address } from '../model/address.ts';
-import { formatAddress, sameAddress } from '../model/address.ts';
-import type { Fact } from '../model/fact.ts';
-import type { Member } from '../model/member.ts';
+import type { Address } from '../model/addresses/address.ts';
+import { formatAddress, sameAddress } from '../model/addresses/address.ts';
+import type { Fact } from '../model/members/fact.ts';
+import type { Member } from '../model/members/member.ts';
 import { SnapshotFold } from './snapshot-fold.ts';
 import type { FoldOptions, SnapshotClocks } from './snapshot-fold.ts';
 import { formatLine } from './snapshot-line.ts';

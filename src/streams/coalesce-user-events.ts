@@ -1,6 +1,6 @@
 /** Coalesces user events as Serf does. For each event name, keeps only the events with the highest Lamport time. */
 
-import type { LamportTime } from '../model/lamport.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
 
 /** The fields that `coalesceEvents` needs in an event. Both raw and decoded events have them. */
 export interface Coalescable {

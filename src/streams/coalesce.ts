@@ -3,8 +3,8 @@
 import { Observable, asyncScheduler } from 'rxjs';
 import type { MonoTypeOperatorFunction, SchedulerLike, Subscription } from 'rxjs';
 
-import { warnOfNonObject } from '../model/known-options.ts';
-import { timerDelay } from '../model/timer.ts';
+import { warnOfNonObject } from '../options/known-options.ts';
+import { timerDelay } from '../utils/timer.ts';
 import { MemberCoalescer } from './coalesce-members.ts';
 import { EventCoalescer } from './coalesce-user-events.ts';
 import type { Coalescable } from './coalesce-user-events.ts';

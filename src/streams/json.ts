@@ -6,8 +6,8 @@
  * arrays do not get the property, because the MessagePack library would then encode them as strings.
  */
 
-import { isBytes } from '../model/realms.ts';
-import type { Fact } from '../model/fact.ts';
+import { isBytes } from '../utils/realms.ts';
+import type { Fact } from '../model/members/fact.ts';
 
 const mapProperty = {
   value(this: ReadonlyMap<string, unknown>): Readonly<Record<string, unknown>> {

@@ -1,7 +1,7 @@
 /** Converts facts to the events of `member$` and `suspicion$`. */
 
-import type { Cause, Fact } from '../model/fact.ts';
-import type { Member, Tags } from '../model/member.ts';
+import type { Cause, Fact } from '../model/members/fact.ts';
+import type { Member, Tags } from '../model/members/member.ts';
 
 interface EventAbout {
   /** When the event happened, in Unix milliseconds by this node's clock. */

@@ -1,6 +1,6 @@
 /** Defines the user events that subscribers receive. The payload is raw, or decoded by the event's codec or schema. */
 
-import type { LamportTime } from '../model/lamport.ts';
+import type { LamportTime } from '../model/members/lamport.ts';
 
 /** A user event, sent by this node or another one. */
 export interface UserEvent<T = Uint8Array> {

@@ -3,7 +3,7 @@
  * freeze of a serverless function, Node.js runs its expired timers before it reads the answers that wait in its sockets.
  */
 
-import { timerDelay } from '../model/timer.ts';
+import { timerDelay } from '../utils/timer.ts';
 import { inNextTurn } from './next-turn.ts';
 
 /** A timer that is later than this shows that the process was paused or busy. */

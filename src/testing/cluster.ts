@@ -3,7 +3,7 @@
 import { DeadlineQueue } from '../core/deadline-queue.ts';
 import { Engine } from '../core/engine.ts';
 import type { Output } from '../core/output.ts';
-import { unmapIp } from '../model/address.ts';
+import { unmapIp } from '../model/addresses/address.ts';
 import { openPacket, sealPacket } from '../wire/packet.ts';
 import type { FaultEvent } from './fault-event.ts';
 import { CatalogueHistory } from './invariants/catalogue-history.ts';

@@ -1,7 +1,7 @@
 /** Derives independent random generators from one seed. Drawing from one generator does not affect the others. */
 
-import { seededRandom } from '../model/random.ts';
-import type { Random } from '../model/random.ts';
+import { seededRandom } from '../utils/random.ts';
+import type { Random } from '../utils/random.ts';
 import { fnv1a32 } from './tracing/fnv1a.ts';
 
 /** Derives a random generator from a seed. `purpose` is a label, such as `engine/n3/0` or `network/n3`. */

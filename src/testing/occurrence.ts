@@ -1,7 +1,7 @@
 /** The events that can occur in a simulated world. */
 
 import type { ExchangeFailure } from '../core/input.ts';
-import type { Address } from '../model/address.ts';
+import type { Address } from '../model/addresses/address.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { Security } from '../wire/security.ts';
 

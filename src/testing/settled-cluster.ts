@@ -4,9 +4,9 @@
  */
 
 import type { EngineOptions } from '../core/options.ts';
-import { evolve } from '../model/evolve.ts';
-import type { Members } from '../model/evolve.ts';
-import { ownVersions } from '../model/versions.ts';
+import { evolve } from '../model/members/evolve.ts';
+import type { Members } from '../model/members/evolve.ts';
+import { ownVersions } from '../model/members/versions.ts';
 import { codec } from '../wire/codec.ts';
 
 /** Builds an engine state in which all `nodes` know each other. `at` is the current time on the nodes' clocks. */

@@ -15,16 +15,16 @@
  * stores all other members. For clusters of 10,000 nodes, `evolve` may need a more compact way to store them.
  */
 
-import { isMap } from '../model/realms.ts';
+import { isMap } from '../utils/realms.ts';
 import { bandwidthOf } from '../catalogue/bandwidth.ts';
 import { catalogueDefaults } from '../catalogue/settings.ts';
 import type { CatalogueLimits } from '../catalogue/settings.ts';
-import type { Address } from '../model/address.ts';
+import type { Address } from '../model/addresses/address.ts';
 import type { Command } from '../core/input.ts';
 import type { EngineOptions, ProtocolTiming } from '../core/options.ts';
-import { gossipPort } from '../model/default-ports.ts';
+import { gossipPort } from '../model/addresses/default-ports.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { Tags } from '../model/member.ts';
+import type { Tags } from '../model/members/member.ts';
 import { defaultLimits, profiles, receiveBufferBytesDefault } from '../node/options/profiles.ts';
 import type { ProfileName } from '../node/options/profiles.ts';
 import { Keyring } from '../wire/keyring.ts';

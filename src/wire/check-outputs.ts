@@ -1,9 +1,13 @@
 /** Encodes the latest health check outputs of a service instance, for other nodes that request them. */
 
-import type { Bytes } from '../model/message.ts';
-import type { CheckOutput } from '../model/service.ts';
-import { statusChangesMax } from '../model/status-history.ts';
-import type { OutputsAnswer, StatusChange, StatusHistory } from '../model/status-history.ts';
+import type { Bytes } from '../model/messages/message.ts';
+import type { CheckOutput } from '../model/services/service.ts';
+import { statusChangesMax } from '../model/services/status-history.ts';
+import type {
+  OutputsAnswer,
+  StatusChange,
+  StatusHistory,
+} from '../model/services/status-history.ts';
 import { checkName, checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';

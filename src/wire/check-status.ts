@@ -1,6 +1,6 @@
 /** Encodes the name and status of a health check. Both fields are used in service records and in check outputs. */
 
-import type { CheckStatus } from '../model/service.ts';
+import type { CheckStatus } from '../model/services/service.ts';
 import { limits } from './limits.ts';
 import type { Shape } from './shape.ts';
 import { textBytes } from './text.ts';

@@ -6,9 +6,9 @@
 import type { RE2JS } from 're2js';
 
 import type { FilterBudget } from '../core/codec.ts';
-import { BoundedMap } from '../model/bounded-map.ts';
-import type { Tags } from '../model/member.ts';
-import type { QueryFilter } from '../model/serf-message.ts';
+import { BoundedMap } from '../utils/bounded-map.ts';
+import type { Tags } from '../model/members/member.ts';
+import type { QueryFilter } from '../model/messages/serf-message.ts';
 import { compilingSteps } from './compiling-steps.ts';
 import { expressionSize } from './expression-size.ts';
 import { limits } from './limits.ts';

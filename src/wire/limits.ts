@@ -1,7 +1,7 @@
 /** All limits of the codec. They cap the memory and CPU time that a node spends on untrusted messages. */
 
-import { catalogueBounds } from '../model/catalogue-message.ts';
-import { compoundPartsMax, metaBytesMax } from '../model/message-bounds.ts';
+import { catalogueBounds } from '../model/messages/catalogue-message.ts';
+import { compoundPartsMax, metaBytesMax } from '../model/messages/message-bounds.ts';
 
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;

@@ -11,7 +11,7 @@ import type {
   Ping,
   StreamError,
   Suspect,
-} from '../model/message.ts';
+} from '../model/messages/message.ts';
 import { bool, byteString, bytesOrNull, int, text, uint8, uint16, uint32 } from './shape.ts';
 import { extension, goMessage, goStruct, named, omitEmpty } from './struct.ts';
 

@@ -1,6 +1,6 @@
 /** Reads the memberlist messages of a packet. `stream-body.ts` reads those of a stream. */
 
-import type { PacketMessage } from '../model/message.ts';
+import type { PacketMessage } from '../model/messages/message.ts';
 import * as shapes from './memberlist-messages.ts';
 import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';

@@ -1,6 +1,6 @@
 /** Writes memberlist's messages as Go does: a type byte, followed by a map with sorted keys. */
 
-import type { Message, PushPull } from '../model/message.ts';
+import type { Message, PushPull } from '../model/messages/message.ts';
 import { limits } from './limits.ts';
 import * as shapes from './memberlist-messages.ts';
 import { messageBytes } from './message-bytes.ts';

@@ -1,7 +1,7 @@
 /** Caches decoded node metadata (memberlist's "meta"), so that nodes with equal tags share one copy. */
 
-import type { Tags } from '../model/member.ts';
-import { metaBytesMax } from '../model/message-bounds.ts';
+import type { Tags } from '../model/members/member.ts';
+import { metaBytesMax } from '../model/messages/message-bounds.ts';
 import { decodeTags } from './tags.ts';
 
 /** Maximum number of cached entries. When the cache is full, it is cleared. */

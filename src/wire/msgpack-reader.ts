@@ -4,7 +4,7 @@
  * integer. It reads nil as the zero value of the expected type.
  */
 
-import type { Bytes, Uint64 } from '../model/message.ts';
+import type { Bytes, Uint64 } from '../model/messages/message.ts';
 import type { NamedField, StructFields } from './fields.ts';
 import { limits } from './limits.ts';
 import { MsgpackScanner } from './msgpack-scanner.ts';

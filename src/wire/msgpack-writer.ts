@@ -1,6 +1,6 @@
 /** Writes msgpack in the old format that every Serf version reads. The bytes are identical to those that Go writes. */
 
-import type { Bytes, Uint64 } from '../model/message.ts';
+import type { Bytes, Uint64 } from '../model/messages/message.ts';
 import { limits } from './limits.ts';
 import { messageBytes } from './message-bytes.ts';
 import { shortTextMax, textBytes, writeText } from './text.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { DropReason } from '../core/codec.ts';
-import { joinInto } from '../model/bytes.ts';
-import type { PacketMessage } from '../model/message.ts';
+import { joinInto } from '../utils/bytes.ts';
+import type { PacketMessage } from '../model/messages/message.ts';
 import { readCompound } from './compound.ts';
 import { compressIfShorter, decompress } from './compression.ts';
 import { crc32 } from './crc32.ts';

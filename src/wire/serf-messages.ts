@@ -11,7 +11,7 @@ import type {
   QueryResponse,
   SerfState,
   UserEventMessage,
-} from '../model/serf-message.ts';
+} from '../model/messages/serf-message.ts';
 import {
   bool,
   byteString,

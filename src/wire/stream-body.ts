@@ -1,6 +1,6 @@
 /** Reads the body of a stream message incrementally. The bytes must already be decrypted and decompressed. */
 
-import type { NodeEntry, StreamMessage } from '../model/message.ts';
+import type { NodeEntry, StreamMessage } from '../model/messages/message.ts';
 import { limits } from './limits.ts';
 import * as shapes from './memberlist-messages.ts';
 import { messageTypes } from './message-types.ts';

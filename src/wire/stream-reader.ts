@@ -1,7 +1,7 @@
 /** Reads one message from a stream. The message may be split into chunks in any way. */
 
 import type { DropReason } from '../core/codec.ts';
-import type { StreamMessage } from '../model/message.ts';
+import type { StreamMessage } from '../model/messages/message.ts';
 import { decompress } from './compression.ts';
 import { open } from './encryption.ts';
 import { hasLabel, labelHeaderBytes, labelHeaderEnd, readLabel } from './label.ts';

@@ -1,6 +1,6 @@
 /** Compresses, encrypts and labels stream messages. A connection carries one message in each direction. */
 
-import type { StreamMessage } from '../model/message.ts';
+import type { StreamMessage } from '../model/messages/message.ts';
 import { compress } from './compression.ts';
 import { seal, sealedBytes } from './encryption.ts';
 import type { EncryptionVersion } from './encryption.ts';

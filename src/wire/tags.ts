@@ -3,7 +3,7 @@
  * metadata is only the name of the node's role, without the magic byte.
  */
 
-import type { Tags } from '../model/member.ts';
+import type { Tags } from '../model/members/member.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { decodeText } from './text.ts';

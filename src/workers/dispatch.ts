@@ -2,7 +2,7 @@
 
 import type { Input } from '../core/input.ts';
 import type { CommandResult, Note, Output } from '../core/output.ts';
-import type { Fact } from '../model/fact.ts';
+import type { Fact } from '../model/members/fact.ts';
 import type { EngineMessage } from './channel/port-protocol.ts';
 
 /** The I/O of an engine, on real sockets or on a simulated network. */

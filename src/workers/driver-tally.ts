@@ -1,8 +1,8 @@
 /** Network metrics that the driver reports together with the engine's metrics. */
 
 import type { EngineMeasures } from '../core/tally.ts';
-import { Sampler } from '../model/samples.ts';
-import type { Samples } from '../model/samples.ts';
+import { Sampler } from '../utils/samples.ts';
+import type { Samples } from '../utils/samples.ts';
 import type { TransportCounters } from './network/transport.ts';
 
 /** Metrics that Serf and memberlist also report. Each metric is either a counter or a set of recent samples. */

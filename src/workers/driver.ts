@@ -12,7 +12,7 @@ import type { Engine } from '../core/engine.ts';
 import type { Command, Input } from '../core/input.ts';
 import { LogThrottle } from '../core/log-throttle.ts';
 import type { Checkpoint, Clocks } from '../core/options.ts';
-import type { Address } from '../model/address.ts';
+import type { Address } from '../model/addresses/address.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
 import { Dialler } from './network/dialler.ts';

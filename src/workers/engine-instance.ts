@@ -3,7 +3,7 @@
  * the supervisor starts a new instance.
  */
 
-import { errorMessage } from '../model/error-message.ts';
+import { errorMessage } from '../utils/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ToEngine, ToHost } from './channel/port-protocol.ts';
 import type { RuntimeOptions } from './runtime.ts';

@@ -6,7 +6,7 @@
 
 import type { MessagePort } from 'node:worker_threads';
 
-import { errorMessage } from '../model/error-message.ts';
+import { errorMessage } from '../utils/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';

@@ -11,8 +11,8 @@ import { constants } from 'node:crypto';
 import dns from 'node:dns/promises';
 import tls from 'node:tls';
 
-import { booleanOf } from '../model/boolean-text.ts';
-import { optionError } from '../model/option-error.ts';
+import { booleanOf } from '../options/boolean-text.ts';
+import { optionError } from '../options/option-error.ts';
 
 type Certificates = (kind: 'default' | 'bundled' | 'extra') => readonly string[];
 

@@ -13,7 +13,7 @@ import type {
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
-import { errorMessage } from '../model/error-message.ts';
+import { errorMessage } from '../utils/error-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './channel/registry-outbox.ts';

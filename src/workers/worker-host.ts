@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, ResourceLimits, Worker } from 'node:worker_threads';
 
-import { isError } from '../model/realms.ts';
+import { isError } from '../utils/realms.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { FolkmootError } from '../model/error.ts';
-import { secondAttemptMs } from '../model/refusal-report.ts';
+import { secondAttemptMs } from '../model/messages/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
 import { ThreadCodec } from './channel/port-codec.ts';

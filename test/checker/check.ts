@@ -1,6 +1,6 @@
 /** Checks a subject: round after round of drawn scripts, until the time is over or an invariant is violated. */
 
-import { errorMessage } from '../../src/model/error-message.ts';
+import { errorMessage } from '../../src/utils/error-message.ts';
 import { Dice } from '../../stress/support/random.ts';
 import { disposing } from './disposing.ts';
 import { drawScript, formatScript, shrinkScript } from './script.ts';

@@ -4,7 +4,7 @@ import type { ObservedRegistry } from 'folkmoot/observer';
 import type { Subscription } from 'rxjs';
 
 import { pause } from '../../bench/harness/pause.ts';
-import { errorMessage } from '../../src/model/error-message.ts';
+import { errorMessage } from '../../src/utils/error-message.ts';
 import type { Child } from '../support/processes/child.ts';
 import { History } from './history.ts';
 import type { Call, View } from './history.ts';

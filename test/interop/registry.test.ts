@@ -6,8 +6,8 @@ import { createSocket } from 'node:dgram';
 
 import { expect, it } from 'vitest';
 
-import { seededRandom } from '../../src/model/random.ts';
-import type { CheckStatus } from '../../src/model/service.ts';
+import { seededRandom } from '../../src/utils/random.ts';
+import type { CheckStatus } from '../../src/model/services/service.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { Crew } from '../support/processes/crew.ts';
 import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { seededRandom, shuffle } from '../../src/model/random.ts';
+import { seededRandom, shuffle } from '../../src/utils/random.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../src/testing/index.ts';
 

@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { rttMs } from '../../src/coordinates/proximity.ts';
 import { Engine } from '../../src/core/engine.ts';
-import { seededRandom } from '../../src/model/random.ts';
+import { seededRandom } from '../../src/utils/random.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { accuracyOf, circle, grid, line, scattered } from '../unit/coordinates/layouts.ts';

@@ -3,7 +3,7 @@
 import { connect, createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 
-import { Deferred } from '../../src/model/deferred.ts';
+import { Deferred } from '../../src/utils/deferred.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { timelineOf } from '../support/simulation/timeline-of.ts';

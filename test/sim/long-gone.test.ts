@@ -2,12 +2,12 @@
 
 import { expect, it } from 'vitest';
 
-import { ZoneSize } from '../../src/model/zone-size.ts';
+import { ZoneSize } from '../../src/model/services/zone-size.ts';
 import { Disputes } from '../../src/diagnostics/doctor/disputes.ts';
 import { examine } from '../../src/diagnostics/doctor/examine.ts';
 import { metricsText } from '../../src/diagnostics/metrics/index.ts';
-import { longGoneMs } from '../../src/model/long-gone.ts';
-import { conditionOf } from '../../src/model/service-summary.ts';
+import { longGoneMs } from '../../src/model/members/long-gone.ts';
+import { conditionOf } from '../../src/model/services/service-summary.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { valuesIn } from '../support/results/metric-lines.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { epochMax } from '../../src/catalogue/order.ts';
 import { catalogueDefaults } from '../../src/catalogue/settings.ts';
 import { Engine } from '../../src/core/engine.ts';
-import { lastLamportTime } from '../../src/model/lamport.ts';
+import { lastLamportTime } from '../../src/model/members/lamport.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { longGoneMs } from '../../src/model/long-gone.ts';
+import { longGoneMs } from '../../src/model/members/long-gone.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
 

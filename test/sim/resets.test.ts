@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { describe, expect, it } from 'vitest';
 
-import { gossipPort } from '../../src/model/default-ports.ts';
+import { gossipPort } from '../../src/model/addresses/default-ports.ts';
 import { Schedule, startCluster } from '../../src/testing/index.ts';
 import type { TestClusterOptions } from '../../src/testing/index.ts';
 import { ignore, rowsOf, timelineOf } from '../support/simulation/timeline-of.ts';

@@ -1,7 +1,7 @@
 /** Draws fleets for which nobody has tuned a rule. Taking turns works in each, until its fault begins. */
 
-import { randomInteger } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
+import { randomInteger } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 import { defaults, even, logNormal } from './scenes.ts';
 import type { Scene } from './scenes.ts';
 

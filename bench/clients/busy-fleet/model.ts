@@ -1,6 +1,6 @@
 /** The requests and the servers of a scene, on a real or a virtual clock. */
 
-import { randomInteger, seededRandom } from '../../../src/model/random.ts';
+import { randomInteger, seededRandom } from '../../../src/utils/random.ts';
 import { percentile } from '../../harness/statistics.ts';
 import type { Scene } from './scenes.ts';
 

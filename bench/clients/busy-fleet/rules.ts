@@ -6,8 +6,8 @@ import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { InstanceRecords } from '../../../src/clients/balancing/instance-records.ts';
 import { SilenceWatch } from '../../../src/clients/liveness/silence-watch.ts';
 import type { Measurement } from '../../../src/clients/balancing/measurement.ts';
-import { shuffle } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
+import { shuffle } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry } from '../../../test/support/fakes/fake-registry.ts';
 

@@ -1,6 +1,6 @@
 /** Fleets that are busy, unequal, or bad in less obvious ways. */
 
-import type { Random } from '../../../src/model/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 
 export interface Scene {
   readonly count: number;

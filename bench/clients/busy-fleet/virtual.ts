@@ -3,7 +3,7 @@
 import { reportStatus } from '../../../src/clients/balancing/measurement.ts';
 import type { AttemptResult } from '../../../src/clients/balancing/measurement.ts';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import { instanceAt } from '../../../test/support/fakes/fake-registry.ts';
 import { arrivalsOf, outcomeOf, serversOf } from './model.ts';
 import type { Arrival, Clock, Outcome } from './model.ts';

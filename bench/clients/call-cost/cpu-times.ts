@@ -2,7 +2,7 @@
 
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
-import { shuffle } from '../../../src/model/random.ts';
+import { shuffle } from '../../../src/utils/random.ts';
 import { service, sidesOf } from './sides.ts';
 import type { Call } from './sides.ts';
 

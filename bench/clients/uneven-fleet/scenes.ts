@@ -1,6 +1,6 @@
 /** What the instances of an uneven fleet do. The first instance is the odd one. */
 
-import type { Random } from '../../../src/model/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 
 export interface Scene {
   readonly seconds: number;

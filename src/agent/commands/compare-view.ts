@@ -1,9 +1,9 @@
 /** Formats the differences between two registries as a table. */
 
-import { formatGoDuration } from '../../model/go-duration.ts';
+import { formatGoDuration } from '../../options/go-duration.ts';
 import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
 import type { LastingDifference } from '../../backends/mirror/ledger.ts';
-import { endpointOf } from '../../model/endpoint.ts';
+import { endpointOf } from '../../model/addresses/endpoint.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 

@@ -1,6 +1,6 @@
 /** Formats a cluster event for `monitor`: in a readable form for a terminal, or else exactly as Serf does. */
 
-import { formatAddress, ipToBytes } from '../../model/address.ts';
+import { formatAddress, ipToBytes } from '../../model/addresses/address.ts';
 import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
 import type { StreamEvent } from '../../ports/rpc/client/stream-event.ts';
 import { sorted } from './go-json.ts';

@@ -5,9 +5,9 @@ import { createRequire } from 'node:module';
 import { Option } from 'commander';
 import type * as Re2 from 're2js';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { parseGoDuration } from '../../model/go-duration.ts';
+import { parseGoDuration } from '../../options/go-duration.ts';
 
 const load = (name: string): unknown => createRequire(import.meta.url)(name);
 

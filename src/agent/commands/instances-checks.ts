@@ -1,10 +1,10 @@
 /** Fetches the output of failing checks, and the age of each trouble. Gossip carries neither, so the agent asks each owner. */
 
-import { errorCode } from '../../model/error-message.ts';
-import { instanceStatusOf } from '../../model/service-summary.ts';
-import type { CheckOutput, CheckStatus } from '../../model/service.ts';
-import { troubleAgeMs } from '../../model/status-history.ts';
-import type { OutputsAnswer } from '../../model/status-history.ts';
+import { errorCode } from '../../utils/error-message.ts';
+import { instanceStatusOf } from '../../model/services/service-summary.ts';
+import type { CheckOutput, CheckStatus } from '../../model/services/service.ts';
+import { troubleAgeMs } from '../../model/services/status-history.ts';
+import type { OutputsAnswer } from '../../model/services/status-history.ts';
 import { abortable } from '../../node/abort.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { CommandContext } from './command-context.ts';

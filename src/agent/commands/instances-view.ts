@@ -2,10 +2,10 @@
 
 import { styleText } from 'node:util';
 
-import { endpointOf } from '../../model/endpoint.ts';
-import { formatGoDuration } from '../../model/go-duration.ts';
-import { instanceStatusOf } from '../../model/service-summary.ts';
-import { changesText, formatAge } from '../../model/status-history.ts';
+import { endpointOf } from '../../model/addresses/endpoint.ts';
+import { formatGoDuration } from '../../options/go-duration.ts';
+import { instanceStatusOf } from '../../model/services/service-summary.ts';
+import { changesText, formatAge } from '../../model/services/status-history.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { columns } from './columns.ts';
 import type { Terminal } from './command-context.ts';

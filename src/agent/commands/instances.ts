@@ -1,8 +1,8 @@
 /** `folkmoot instances`: lists the instances of a service, and says why each troubled one is so. */
 
-import { isOfNode } from '../../model/service-node-check.ts';
-import { troubleOf, worstInstanceFirst } from '../../model/service-summary.ts';
-import { nodeRecordService } from '../../model/service.ts';
+import { isOfNode } from '../../model/services/service-node-check.ts';
+import { troubleOf, worstInstanceFirst } from '../../model/services/service-summary.ts';
+import { nodeRecordService } from '../../model/services/service.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import type { ServiceInstance } from '../../registry/api.ts';

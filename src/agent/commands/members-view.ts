@@ -2,7 +2,7 @@
 
 import { styleText } from 'node:util';
 
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 import type { AgentMember } from '../../ports/rpc/client/agent-member.ts';
 import { columns } from './columns.ts';
 import type { Terminal } from './command-context.ts';

@@ -1,7 +1,7 @@
 /** Formats the tables of `folkmoot partitions`. */
 
-import { countsText, troublesOf } from '../../model/partition-status.ts';
-import type { PartitionStatus } from '../../model/partition-status.ts';
+import { countsText, troublesOf } from '../../model/services/partition-status.ts';
+import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 

@@ -17,7 +17,7 @@ import { QueryJson, QueryText } from './query-view.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { untilOver, withAgent } from './with-agent.ts';
-import { relayFactorMax } from '../../model/message-bounds.ts';
+import { relayFactorMax } from '../../model/messages/message-bounds.ts';
 
 interface QueryFlags {
   readonly format: string;

@@ -2,8 +2,8 @@
 
 import { Option } from 'commander';
 
-import type { TaggedAddress } from '../../model/service.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import type { TaggedAddress } from '../../model/services/service.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { badFlag, badValue, durationMs, repeated, wholeNumber } from './flags.ts';
 import { askOwn } from './own.ts';

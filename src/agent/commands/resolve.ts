@@ -3,9 +3,9 @@
 import { Option } from 'commander';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import { strategies } from '../../model/strategies.ts';
-import { endpointOf } from '../../model/endpoint.ts';
-import { nameKey } from '../../model/service.ts';
+import { strategies } from '../../model/services/strategies.ts';
+import { endpointOf } from '../../model/addresses/endpoint.ts';
+import { nameKey } from '../../model/services/service.ts';
 import { demandFormat, formatOption } from './flags.ts';
 import { askOwn, json, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';

@@ -1,6 +1,6 @@
 /** What a subcommand says about a service that the agent does not know. */
 
-import { nearestText } from '../../model/known-options.ts';
+import { nearestText } from '../../options/known-options.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { ServiceSummary } from '../../registry/api.ts';
 import { printable } from './printable.ts';

@@ -1,6 +1,6 @@
 /** `folkmoot version`: prints the version of Folkmoot and the protocol versions that it supports. */
 
-import { ownVersions } from '../../model/versions.ts';
+import { ownVersions } from '../../model/members/versions.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 
 export const versionSubcommand: SubcommandSpec<object> = {

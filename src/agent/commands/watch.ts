@@ -6,7 +6,7 @@ import type { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { WatchRecord } from '../../ports/rpc/extensions/registry-commands.ts';
-import { endpointOf } from '../../model/endpoint.ts';
+import { endpointOf } from '../../model/addresses/endpoint.ts';
 import type { CommandContext } from './command-context.ts';
 import { demandFormat, durationMs, formatOption, optionWithDefault } from './flags.ts';
 import { ownFailure, selectionBody, selectionOptions } from './own.ts';

@@ -1,6 +1,6 @@
 /** `folkmoot why`: explains which events led to a member's current status. */
 
-import { nearestText } from '../../model/known-options.ts';
+import { nearestText } from '../../options/known-options.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
 import type { Terminal } from './command-context.ts';

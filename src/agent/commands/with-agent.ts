@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import { errorCode } from '../../model/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';

@@ -1,7 +1,7 @@
 /** Creates configuration errors. Their messages are written for operators. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { problemOf, problemText } from '../../model/option-error.ts';
+import { problemOf, problemText } from '../../options/option-error.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 

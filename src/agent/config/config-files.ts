@@ -3,7 +3,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { errorCode, errorMessage } from '../../model/error-message.ts';
+import { errorCode, errorMessage } from '../../utils/error-message.ts';
 import { isEmptyJson } from '../../system/parse-json.ts';
 import { loadTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';

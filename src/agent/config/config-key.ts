@@ -1,8 +1,8 @@
 /** Describes a configuration key, derives keys from tables of options, and builds a key's help text. */
 
-import { formatGoDuration } from '../../model/go-duration.ts';
-import type { Range } from '../../model/option-error.ts';
-import type { AgentKey, Option, OptionTable } from '../../model/option-table.ts';
+import { formatGoDuration } from '../../options/go-duration.ts';
+import type { Range } from '../../options/option-error.ts';
+import type { AgentKey, Option, OptionTable } from '../../options/option-table.ts';
 
 /** The type of a configuration key's value. Each type has its own rule for merging values from several sources. */
 export type KeyKind =

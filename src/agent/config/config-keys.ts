@@ -3,9 +3,9 @@
  * describes the keys that only the agent has.
  */
 
-import { rpcPort } from '../../model/default-ports.ts';
-import type { OptionNaming } from '../../model/option-name.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import { rpcPort } from '../../model/addresses/default-ports.ts';
+import type { OptionNaming } from '../../options/option-name.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 import { consulOptions } from '../../node/options/consul-option.ts';
 import { limitOptions } from '../../node/options/limits.ts';
 import { mainThreadOptions, runtimeOptions } from '../../node/options/node-options.ts';

@@ -1,7 +1,7 @@
 /** Finds the fields of Consul's definitions that Folkmoot accepts, but ignores or adjusts. */
 
-import { formatGoDuration } from '../../model/go-duration.ts';
-import { isObject } from '../../model/is-object.ts';
+import { formatGoDuration } from '../../options/go-duration.ts';
+import { isObject } from '../../utils/is-object.ts';
 import { durationAt, fieldName, fieldsOf } from '../../ports/consul-http/body-fields.ts';
 import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 

@@ -1,7 +1,7 @@
 /** Validates the services and checks in the configuration before the agent joins a cluster. */
 
-import { errorMessage } from '../../model/error-message.ts';
-import { raisingHelps } from '../../model/highest-limits.ts';
+import { errorMessage } from '../../utils/error-message.ts';
+import { raisingHelps } from '../../model/messages/highest-limits.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import {

@@ -1,6 +1,6 @@
 /** Guesses which configuration key the user meant when a file, flag or variable has an unknown name. */
 
-import { nearestText } from '../../model/known-options.ts';
+import { nearestText } from '../../options/known-options.ts';
 import type { ConfigKey } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';

@@ -1,6 +1,6 @@
 /** Parses a single value from the text of an environment variable or a flag. */
 
-import { booleanOf } from '../../model/boolean-text.ts';
+import { booleanOf } from '../../options/boolean-text.ts';
 import { configError } from './config-error.ts';
 import type { KeyKind } from './config-key.ts';
 import { decodeDuration } from './decode-config.ts';

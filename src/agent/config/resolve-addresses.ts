@@ -5,15 +5,15 @@ import { networkInterfaces } from 'node:os';
 
 import ipaddr from 'ipaddr.js';
 
-import { errorMessage } from '../../model/error-message.ts';
-import { isLoopback, parseCidr, parseIp, unmapIp } from '../../model/address.ts';
+import { errorMessage } from '../../utils/error-message.ts';
+import { isLoopback, parseCidr, parseIp, unmapIp } from '../../model/addresses/address.ts';
 import { consulHttpPort } from '../../ports/consul-http/access.ts';
 import { dnsPort } from '../../ports/dns/dns-limits.ts';
-import { consulGossipPort, gossipPort, rpcPort } from '../../model/default-ports.ts';
-import type { Address } from '../../model/address.ts';
+import { consulGossipPort, gossipPort, rpcPort } from '../../model/addresses/default-ports.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { addressIn } from '../../node/joining/advertise.ts';
 import type { Interfaces } from '../../node/joining/advertise.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { configError } from './config-error.ts';
 import type { Warn } from './config-error.ts';

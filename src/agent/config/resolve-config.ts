@@ -1,8 +1,8 @@
 /** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
-import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
-import { rpcPort } from '../../model/default-ports.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import { formatAddress, isLoopback, sameAddress } from '../../model/addresses/address.ts';
+import { rpcPort } from '../../model/addresses/default-ports.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { limitOptions } from '../../node/options/limits.ts';
 import type { LimitsInput } from '../../node/options/limits.ts';
 import { nodeOptions } from '../../node/options/node-options.ts';

@@ -1,7 +1,7 @@
 /** Validates the settings for joining the gossip pool of a Consul cluster. */
 
-import type { Tags } from '../../model/member.ts';
-import { readOptions } from '../../model/option-table.ts';
+import type { Tags } from '../../model/members/member.ts';
+import { readOptions } from '../../options/option-table.ts';
 import {
   consulMembership,
   consulOptions,

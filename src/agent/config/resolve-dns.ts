@@ -3,7 +3,7 @@
 import { resolveZone, zoneOptions } from '../../ports/dns/dns-options.ts';
 import type { DnsZoneOptions } from '../../ports/dns/dns-options.ts';
 import type { ZoneOptions } from '../../ports/dns/zone.ts';
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { MergedConfig } from './config-source.ts';
 import { optionsOf, whole } from './resolve-options.ts';
 

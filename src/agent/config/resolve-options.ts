@@ -1,8 +1,8 @@
 /** Reads the values of options from the configuration. Error messages show values in the format that users write. */
 
-import { formatGoDuration } from '../../model/go-duration.ts';
-import type { Range } from '../../model/option-error.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { formatGoDuration } from '../../options/go-duration.ts';
+import type { Range } from '../../options/option-error.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { configError, named } from './config-error.ts';
 import { fieldOf } from './config-key.ts';
 import type { KeyedOption } from './config-key.ts';

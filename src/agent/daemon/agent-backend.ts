@@ -1,6 +1,6 @@
 /** Gives RPC clients access to the agent's node. Logs their requests with the same messages as Serf. */
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { BackendAnswer, BackendQuery } from '../../ports/rpc/backend.ts';

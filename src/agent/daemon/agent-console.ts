@@ -1,7 +1,7 @@
 /** Prints an agent's status messages in Serf's format. They are hidden if the log format is `json` or `journald`. */
 
-import { formatAddress } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { LogFormat } from '../agent-parts.ts';
 import { printable } from '../commands/printable.ts';

@@ -3,7 +3,7 @@
 import { mkdir, open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { lockFile } from '../../system/lock-file.ts';
 import { configError } from '../config/config-error.ts';

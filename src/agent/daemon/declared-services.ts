@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { Registration, ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import { ignoreDeregistered } from '../../registry/own-services/registration-calls.ts';

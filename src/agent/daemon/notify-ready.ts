@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { raceLasting } from '../../system/until-aborted.ts';
 import type { AgentHost } from '../agent-host.ts';

@@ -17,7 +17,7 @@ import {
 import { open, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { readBytes, readTextFile, TextFault } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';

@@ -5,8 +5,8 @@
  * or an older release has left beside a newer file changes nothing.
  */
 
-import { errorMessage } from '../../model/error-message.ts';
-import { isObject } from '../../model/is-object.ts';
+import { errorMessage } from '../../utils/error-message.ts';
+import { isObject } from '../../utils/is-object.ts';
 import { checkStatuses } from '../../registry/options/check-options.ts';
 import { isText } from '../../registry/options/service-values.ts';
 import { parseJson } from '../../system/parse-json.ts';

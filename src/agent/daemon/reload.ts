@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { withoutConsulTags } from '../../node/options/consul-option.ts';
 import { processNow } from '../../system/process-now.ts';

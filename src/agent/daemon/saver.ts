@@ -5,7 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { within } from '../../system/within.ts';
 

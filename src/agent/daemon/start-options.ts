@@ -1,6 +1,6 @@
 /** The steps between a loaded configuration and the start of the node. `folkmoot validate` takes them too. */
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeOptions } from '../../node/options/node-options.ts';
 import { parseTags } from '../../node/options/option-values.ts';
 import { resolveOptions } from '../../node/options/options.ts';

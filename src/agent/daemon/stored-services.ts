@@ -1,8 +1,8 @@
 /** Decides which registrations to store, and which of them to restore after a restart. Does no I/O. */
 
-import type { PendingResult } from '../../model/pending-result.ts';
-import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
-import type { ServiceMode } from '../../model/service.ts';
+import type { PendingResult } from '../../model/checks/pending-result.ts';
+import { nodeRecordId, nodeRecordService } from '../../model/services/service.ts';
+import type { ServiceMode } from '../../model/services/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { CheckInput } from '../../registry/options/check-input.ts';
 import type { SavedService, SavedStatus } from '../../registry/own-services/saved-service.ts';

@@ -2,8 +2,8 @@
 
 import { Buffer } from 'node:buffer';
 
-import { unmapIp } from '../../model/address.ts';
-import type { Member, Tags } from '../../model/member.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Member, Tags } from '../../model/members/member.ts';
 import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import type { Environment } from '../agent-parts.ts';
 

@@ -2,8 +2,8 @@
 
 import type { Subscription } from 'rxjs';
 
-import { unmapIp } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
 import type { Writable } from 'node:stream';
 
-import { backOffMs } from '../../model/back-off.ts';
+import { backOffMs } from '../../utils/back-off.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 export interface SyslogOptions {

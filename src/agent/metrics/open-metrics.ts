@@ -1,8 +1,8 @@
 /** Creates an agent's metrics. They have the same names as in Serf, and go to statsd or statsite. */
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import type { Metrics, MetricsOptions } from '../agent-parts.ts';
 import type { MetricAddress, OpenConnection } from './connection.ts';
 import { openStatsd, openStatsite } from './connection.ts';

@@ -2,8 +2,8 @@
 
 import { getHeapStatistics } from 'node:v8';
 
-import type { Samples } from '../../model/samples.ts';
-import { samplesSince } from '../../model/samples.ts';
+import type { Samples } from '../../utils/samples.ts';
+import { samplesSince } from '../../utils/samples.ts';
 import type { FolkmootNode, NodeStats } from '../../node/api.ts';
 import type { Metrics } from '../agent-parts.ts';
 

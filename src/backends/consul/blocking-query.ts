@@ -3,7 +3,7 @@
  * documentation: start over if the index decreases, never block on an index below 1, and limit the request rate.
  */
 
-import { TokenBucket } from '../../model/token-bucket.ts';
+import { TokenBucket } from '../../utils/token-bucket.ts';
 import type { ConsulAnswer } from './consul-client.ts';
 
 /** Maximum number of responses in a burst, before the rate limit applies. */

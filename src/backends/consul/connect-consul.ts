@@ -8,7 +8,7 @@ import { openServerRegistry } from '../server-registry.ts';
 import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseOptionalText, parseUrls } from '../access-options.ts';
-import { parseInteger } from '../../model/parse-option.ts';
+import { parseInteger } from '../../options/parse-option.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';

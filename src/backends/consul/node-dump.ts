@@ -6,7 +6,7 @@
  * every process. HashiCorp does not promise to keep this endpoint, so `SharedWatch` can do without it.
  */
 
-import { nameKey } from '../../model/service.ts';
+import { nameKey } from '../../model/services/service.ts';
 import type { ServiceCheck } from './consul-audit.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 

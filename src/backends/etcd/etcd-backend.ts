@@ -4,7 +4,7 @@ import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.t
 import { FullError } from '../connection-error.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
 import { unbracketed } from '../../checks/tls-options.ts';
-import { isLoopback } from '../../model/address.ts';
+import { isLoopback } from '../../model/addresses/address.ts';
 import type { EtcdClient, KeyValue } from './etcd-client.ts';
 import { isUnknownLease, refusal } from './etcd-client.ts';
 import { base64, deletionOf, putOf, textOf } from './etcd-keys.ts';

@@ -14,7 +14,7 @@ import {
   toStored,
 } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 
 /** The key prefixes of the full records and of the gRPC endpoints. Each ends with a slash. */
 export interface EtcdPrefixes {

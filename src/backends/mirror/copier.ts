@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { ServiceInput } from '../../registry/api.ts';
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 import { endpointKey } from '../../registry/comparison.ts';
-import { reasonOf } from '../../model/check-result.ts';
+import { reasonOf } from '../../model/checks/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
 /** The default for {@link CopyTarget.writesMax}. */

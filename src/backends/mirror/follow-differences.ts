@@ -3,7 +3,7 @@
 import { combineLatest, concat, defer, of, switchMap, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { timerDelay } from '../../model/timer.ts';
+import { timerDelay } from '../../utils/timer.ts';
 import { compareInstances, isComparable } from '../../registry/comparison.ts';
 import { Ledger } from './ledger.ts';
 import type { LastingDifference } from './ledger.ts';

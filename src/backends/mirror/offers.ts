@@ -1,7 +1,7 @@
 /** The interface for registering copies of services in the target registry. The copies last as long as this process. */
 
 import type { ServiceChange, ServiceInput } from '../../registry/api.ts';
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 
 export interface OfferedCopy {
   update(change: ServiceChange): Promise<void>;

@@ -5,8 +5,8 @@
  */
 
 import { FolkmootError } from '../../model/error.ts';
-import { highestNodeLimits } from '../../model/highest-limits.ts';
-import { timerDelay } from '../../model/timer.ts';
+import { highestNodeLimits } from '../../model/messages/highest-limits.ts';
+import { timerDelay } from '../../utils/timer.ts';
 import type { Registry, ServiceInput } from '../../registry/api.ts';
 import type { CopyTarget, OfferedCopy } from './offers.ts';
 

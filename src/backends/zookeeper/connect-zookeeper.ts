@@ -7,7 +7,7 @@ import { openServerRegistry } from '../server-registry.ts';
 import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { privateAddress } from '../../node/joining/advertise.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
 import { withoutLogin } from '../../system/secrets.ts';

@@ -9,7 +9,7 @@ import { unescape } from 'node:querystring';
 import type { Entry } from '../backend.ts';
 import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
-import { nameKey } from '../../model/service.ts';
+import { nameKey } from '../../model/services/service.ts';
 
 /** The two base paths in ZooKeeper: one for Folkmoot's full records, and one for Apache Curator's records. */
 export interface ZkPaths {

@@ -1,7 +1,7 @@
 /** What one client knows about each instance. All of it is in one record, which ends with the instance's process. */
 
-import { BoundedMap } from '../../model/bounded-map.ts';
-import { nameKey } from '../../model/service.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import { nameKey } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { addressOf } from '../routing/address-of.ts';
 import { Load } from './load.ts';

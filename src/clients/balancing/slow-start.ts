@@ -3,9 +3,9 @@
  * until its caches, connections and code are warm.
  */
 
-import { checked, duration, integer } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import type { Random } from '../../model/random.ts';
+import { checked, duration, integer } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import type { Random } from '../../utils/random.ts';
 
 /** How a new instance's share of requests grows. */
 export interface SlowStartOptions {

@@ -1,7 +1,7 @@
 /** Round robin: lets the instances of one pool take turns. */
 
-import { randomInteger, shuffle } from '../../model/random.ts';
-import type { Random } from '../../model/random.ts';
+import { randomInteger, shuffle } from '../../utils/random.ts';
+import type { Random } from '../../utils/random.ts';
 
 /**
  * How one round follows another. `strict` repeats it, and `shuffled` draws a new order. `shifted` begins each round a few

@@ -3,10 +3,10 @@
  * unhealthy, more requests go to other zones. Envoy's overprovisioning factor works the same way.
  */
 
-import { isObject } from '../../model/is-object.ts';
-import { optionError } from '../../model/option-error.ts';
-import { checked, integer, parseOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { optionError } from '../../options/option-error.ts';
+import { checked, integer, parseOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import type { InstanceRecord } from './instance-records.ts';
 
 /** How long the number of instances in the zone is cached. */

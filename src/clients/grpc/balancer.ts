@@ -7,7 +7,7 @@
 import { experimental, Metadata } from '@grpc/grpc-js';
 
 import { addressOf } from '../routing/address-of.ts';
-import { shuffle } from '../../model/random.ts';
+import { shuffle } from '../../utils/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { Connections, queued } from './connections.ts';

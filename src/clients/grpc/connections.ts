@@ -6,7 +6,7 @@
 import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
 
-import { shuffle } from '../../model/random.ts';
+import { shuffle } from '../../utils/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { inNextTurn } from '../../system/next-turn.ts';
 

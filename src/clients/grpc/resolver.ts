@@ -5,7 +5,7 @@ import type { ChannelOptions } from '@grpc/grpc-js';
 import { combineLatest } from 'rxjs';
 import type { Subscription } from 'rxjs';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { addressOf } from '../routing/address-of.ts';
 import {
   askedForOptions,
@@ -21,9 +21,9 @@ import type { ServiceName } from '../routing/service-host.ts';
 import { rejectedText } from '../routing/verdicts.ts';
 import type { Verdicts } from '../routing/verdicts.ts';
 import { SilenceWatch } from '../liveness/silence-watch.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { parseChoice } from '../../model/parse-option.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
+import { parseChoice } from '../../options/parse-option.ts';
 import type { ChangeSet, ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';

@@ -2,14 +2,14 @@
 
 import type { AgentOptions } from 'node:http';
 
-import { orDefault, readOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { orDefault, readOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { clientOptions, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
 import { unusedByAgent } from '../unused-options.ts';
-import { refuseMistyped } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
+import { refuseMistyped } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
+import { parseBoolean } from '../../options/parse-option.ts';
 
 /** The options that `RegistryAgent` and `RegistryHttpsAgent` add to those of Node's agents. */
 export interface ServiceSocketOptions extends ClientOptions {

@@ -7,7 +7,7 @@ import type { RequestOptions } from 'node:https';
 
 import { isRead, parseHedging, scheduleHedges } from '../routing/hedging.ts';
 import type { HedgingOptions } from '../routing/hedging.ts';
-import { optionError } from '../../model/option-error.ts';
+import { optionError } from '../../options/option-error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChosenOptions } from './chosen-instance.ts';
 import { RegistryAgent } from './registry-agent.ts';

@@ -6,7 +6,7 @@
  * Time is counted in timer ticks, so that a blocked local event loop counts as only one tick of silence.
  */
 
-import { BoundedMap } from '../../model/bounded-map.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
 import type { Reachability } from '../../registry/api.ts';
 import type { InFlight } from './in-flight.ts';
 import type { MachineWatch } from './machine-watch.ts';

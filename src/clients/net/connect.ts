@@ -1,11 +1,11 @@
 /** Connects a socket to a service by name, for clients of any protocol on TCP. */
 
-import type { Where } from '../../model/where.ts';
-import { BoundedMap } from '../../model/bounded-map.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { readOptions } from '../../model/option-table.ts';
-import { isServiceName } from '../../model/service.ts';
+import type { Where } from '../../options/where.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
+import { readOptions } from '../../options/option-table.ts';
+import { isServiceName } from '../../model/services/service.ts';
 import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../routing/router.ts';

@@ -1,7 +1,7 @@
 /** The socket that `connect` returns. */
 
 import { nextTick } from '../../system/next-turn.ts';
-import { errorCode } from '../../model/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import type { FailedAttempt } from '../routing/upstream.ts';
 import type { Route } from './dial.ts';
 import { ChoosingSocket } from './choosing-socket.ts';

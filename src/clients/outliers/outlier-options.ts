@@ -7,8 +7,8 @@ import {
   integer,
   orFalse,
   wholeNumber,
-} from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 
 /** Ejects an instance if too many of its requests fail in one interval. */
 export interface FailurePercentageEjection {

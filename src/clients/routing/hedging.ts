@@ -1,8 +1,8 @@
 /** Hedging: a slow read request is also sent to another instance. Option names follow gRPC's proposal A6. */
 
-import { integer, nested, wholeNumber } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import { integer, nested, wholeNumber } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 
 /** Maximum number of times that hedging may send one request. gRPC has the same limit. */
 const copiesMax = 5;

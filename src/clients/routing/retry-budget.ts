@@ -4,8 +4,8 @@
  * retries when requests fail quickly.
  */
 
-import { integer } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { integer } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 
 const windowSeconds = 10;
 

@@ -3,8 +3,8 @@
  * holds the state that all its upstreams share.
  */
 
-import { BoundedMap } from '../../model/bounded-map.ts';
-import type { Random } from '../../model/random.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import type { Random } from '../../utils/random.ts';
 import { Upstream } from './upstream.ts';
 import type { SharedState } from './upstream.ts';
 import { askedForOptions, demandRegistry } from '../client-options.ts';

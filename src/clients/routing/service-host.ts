@@ -1,6 +1,6 @@
 /** Host names that stand for services: `<service>.service.folkmoot` and `<tag>.<service>.service.folkmoot`. */
 
-import { isServiceName } from '../../model/service.ts';
+import { isServiceName } from '../../model/services/service.ts';
 import type { Registry } from '../../registry/api.ts';
 
 /** The parts of a service's host name: the service name and an optional tag. */

@@ -2,8 +2,8 @@
 
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { accepts } from '../../model/where.ts';
-import type { Where } from '../../model/where.ts';
+import { accepts } from '../../options/where.ts';
+import type { Where } from '../../options/where.ts';
 
 export class Verdicts {
   readonly #where: Where;

@@ -5,8 +5,8 @@ import type { EventEmitter } from 'node:events';
 import { Agent, Dispatcher, errors, getGlobalDispatcher, Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { parseInteger } from '../../model/parse-option.ts';
+import { optionError } from '../../options/option-error.ts';
+import { parseInteger } from '../../options/parse-option.ts';
 import { InstancePools } from './instance-pools.ts';
 import { acceptLegacyHandlers } from './legacy-handlers.ts';
 import { sendTracked } from './open-requests.ts';

@@ -1,6 +1,6 @@
 /** Request bodies that a second attempt can send again. */
 
-import { isBytes } from '../../model/realms.ts';
+import { isBytes } from '../../utils/realms.ts';
 
 type Chunk = Uint8Array | string;
 

@@ -7,8 +7,8 @@ import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts'
 import { parseHedging } from '../routing/hedging.ts';
 import type { HedgingOptions } from '../routing/hedging.ts';
 import type { ServiceHost } from '../routing/service-host.ts';
-import { isObject } from '../../model/is-object.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
 import {
   boolean,
   checked,
@@ -16,9 +16,9 @@ import {
   optional,
   readOptions,
   withoutNulls,
-} from '../../model/option-table.ts';
-import type { OptionTable, OptionValues } from '../../model/option-table.ts';
-import { parseInteger } from '../../model/parse-option.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../../options/option-table.ts';
+import { parseInteger } from '../../options/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { demandRealUndici } from './real-undici.ts';
 

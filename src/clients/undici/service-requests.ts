@@ -2,7 +2,7 @@
 
 import type { Dispatcher } from 'undici';
 
-import { BoundedMap } from '../../model/bounded-map.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
 import type { ServiceReader } from '../client-options.ts';
 import { Router } from '../routing/router.ts';
 import { Failover } from './failover.ts';

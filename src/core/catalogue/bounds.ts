@@ -3,10 +3,10 @@
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { epochMax } from '../../catalogue/order.ts';
 import type { CatalogueLimits } from '../../catalogue/settings.ts';
-import { catalogueBounds } from '../../model/catalogue-message.ts';
-import type { OwnerHead } from '../../model/catalogue-message.ts';
+import { catalogueBounds } from '../../model/messages/catalogue-message.ts';
+import type { OwnerHead } from '../../model/messages/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { ViewScope } from '../scopes.ts';
 
 const { nameBytesMax, outputsBytesMax } = catalogueBounds;

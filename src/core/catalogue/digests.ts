@@ -4,14 +4,14 @@
  * number of changes.
  */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type {
   CatalogueDigest,
   CatalogueNotice,
   OwnerDelta,
   OwnerHead,
-} from '../../model/catalogue-message.ts';
-import { randomInteger } from '../../model/random.ts';
+} from '../../model/messages/catalogue-message.ts';
+import { randomInteger } from '../../utils/random.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CataloguePulls } from './pulls.ts';
 import { partBytes } from './state.ts';

@@ -1,7 +1,7 @@
 /** Fetches health check outputs over TCP from the member that runs a service. Also answers such requests. */
 
 import type { ErrorRecord } from '../../model/error.ts';
-import type { StreamMessage } from '../../model/message.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { carriedOutputs, epochOfMember, idRefusal } from './bounds.ts';
 import type { ViewScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';

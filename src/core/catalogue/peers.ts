@@ -1,10 +1,10 @@
 /** Tracks the peers: the live members that have a service catalogue. This node replicates its catalogue with them. */
 
-import { sameAddress, unmapIp } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
-import type { Random } from '../../model/random.ts';
-import { sample } from '../../model/random.ts';
+import { sameAddress, unmapIp } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { Random } from '../../utils/random.ts';
+import { sample } from '../../utils/random.ts';
 import { Ring, indexOnRing, relayIndex } from '../gossip/ring.ts';
 
 interface Peer {

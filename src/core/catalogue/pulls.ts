@@ -3,9 +3,9 @@
  * may still arrive by UDP.
  */
 
-import { catalogueBounds } from '../../model/catalogue-message.ts';
-import type { CatalogueDeltas, OwnerHead } from '../../model/catalogue-message.ts';
-import type { StreamMessage } from '../../model/message.ts';
+import { catalogueBounds } from '../../model/messages/catalogue-message.ts';
+import type { CatalogueDeltas, OwnerHead } from '../../model/messages/catalogue-message.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CatalogueState } from './state.ts';
 

@@ -3,9 +3,9 @@
 import { Catalogue } from '../../catalogue/catalogue.ts';
 import { PendingPushes } from '../../catalogue/pending-pushes.ts';
 import type { CatalogueStart } from '../../catalogue/settings.ts';
-import { TokenBucket } from '../../model/token-bucket.ts';
-import type { Address } from '../../model/address.ts';
-import type { CatalogueMessage } from '../../model/catalogue-message.ts';
+import { TokenBucket } from '../../utils/token-bucket.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { CatalogueMessage } from '../../model/messages/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';
 import type { CatalogueScope } from '../scopes.ts';
 import { compoundPartBytes } from '../bounds.ts';

@@ -5,10 +5,10 @@
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
 import type { CatalogueStats, CatalogueView } from '../../catalogue/view.ts';
-import type { Address } from '../../model/address.ts';
-import type { CatalogueMessage } from '../../model/catalogue-message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { CatalogueMessage } from '../../model/messages/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
-import type { StreamMessage } from '../../model/message.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { CatalogueOutputs } from './outputs.ts';
 import type { CatalogueScope } from '../scopes.ts';
 import type { ExchangePurpose } from '../joining/exchanges.ts';

@@ -4,7 +4,7 @@
  * nacks is _absent_: it is suspected, and has the shortest suspicion timeout to refute that.
  */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import { applySuspect } from '../membership/nodes.ts';
 import type { DetectionScope } from '../scopes.ts';
 import {

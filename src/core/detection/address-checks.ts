@@ -3,7 +3,7 @@
  * distinguishes a live member from the stale record of a dead process. A failed check does not make the node suspect.
  */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import { pingFor, pingOverTcp } from './prober.ts';

@@ -9,8 +9,8 @@
  * members at its far end were seen to end. After only one, a tether of the group may still be open.
  */
 
-import type { Member } from '../../model/member.ts';
-import { secondAttemptMs } from '../../model/refusal-report.ts';
+import type { Member } from '../../model/members/member.ts';
+import { secondAttemptMs } from '../../model/messages/refusal-report.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { indexAfter } from '../gossip/ring.ts';
 import type { DetectionScope } from '../scopes.ts';

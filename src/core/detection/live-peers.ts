@@ -1,7 +1,7 @@
 /** Sends messages directly to the live members, for news that cannot wait for gossip. */
 
-import type { Member } from '../../model/member.ts';
-import { sample } from '../../model/random.ts';
+import type { Member } from '../../model/members/member.ts';
+import { sample } from '../../utils/random.ts';
 import { intoPackets, sendMessages } from '../gossip/gossip.ts';
 import { isLive } from '../membership/census.ts';
 import type { DetectionScope } from '../scopes.ts';

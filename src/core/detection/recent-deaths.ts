@@ -9,9 +9,9 @@
  * rejecting firewall causes.
  */
 
-import { BoundedMap } from '../../model/bounded-map.ts';
-import type { Cause } from '../../model/fact.ts';
-import type { Dead } from '../../model/message.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import type { Cause } from '../../model/members/fact.ts';
+import type { Dead } from '../../model/messages/message.ts';
 import { applyDead } from '../membership/nodes.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { groupMax, isLivePeer, sendToPeers } from './live-peers.ts';

@@ -1,8 +1,8 @@
 /** Relays indirect pings: probes a target on behalf of another node. */
 
-import type { Address } from '../../model/address.ts';
-import { ipFromBytes } from '../../model/address.ts';
-import type { IndirectPing, PacketMessage, ReplyTo } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { ipFromBytes } from '../../model/addresses/address.ts';
+import type { IndirectPing, PacketMessage, ReplyTo } from '../../model/messages/message.ts';
 import type { GossipScope, PingScope } from '../scopes.ts';
 import { sendWithBroadcasts } from '../gossip/gossip.ts';
 import { pingFor } from './prober.ts';

@@ -3,7 +3,7 @@
  * because most of it may go to members that this node cannot reach.
  */
 
-import { randomInteger } from '../../model/random.ts';
+import { randomInteger } from '../../utils/random.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import type { DetectionScope } from '../scopes.ts';
 import type { Timer } from '../timer.ts';

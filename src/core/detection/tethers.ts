@@ -8,10 +8,10 @@
  * ack. After a plain ack, the node does not dial the agent again.
  */
 
-import { backOffMs } from '../../model/back-off.ts';
-import { holdsTether } from '../../model/message.ts';
-import type { Ack, Ping, StreamMessage } from '../../model/message.ts';
-import type { Member } from '../../model/member.ts';
+import { backOffMs } from '../../utils/back-off.ts';
+import { holdsTether } from '../../model/messages/message.ts';
+import type { Ack, Ping, StreamMessage } from '../../model/messages/message.ts';
+import type { Member } from '../../model/members/member.ts';
 import { indexAfter } from '../gossip/ring.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { ErrorRecord } from '../../model/error.ts';
-import type { Bytes } from '../../model/message.ts';
+import type { Bytes } from '../../model/messages/message.ts';
 import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import type { Command, ExchangeFailure } from '../input.ts';

@@ -7,10 +7,10 @@
  * trip. So neither kind of real death has to wait for the verification.
  */
 
-import { sameAddress } from '../../model/address.ts';
-import type { Cause } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
-import type { Dead } from '../../model/message.ts';
+import { sameAddress } from '../../model/addresses/address.ts';
+import type { Cause } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { Dead } from '../../model/messages/message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';

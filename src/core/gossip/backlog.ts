@@ -5,8 +5,8 @@
  * remaining nodes learn about the joins from an extra push/pull ({@link ../joining/final-sync.ts}).
  */
 
-import { nodeStateNumbers } from '../../model/member.ts';
-import type { NodeEntry, Uint64 } from '../../model/message.ts';
+import { nodeStateNumbers } from '../../model/members/member.ts';
+import type { NodeEntry, Uint64 } from '../../model/messages/message.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
 import type { GossipScope, Reads } from '../scopes.ts';
 import { smallClusterNodes } from '../joining/final-sync.ts';

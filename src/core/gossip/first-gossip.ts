@@ -4,8 +4,8 @@
  * compensate for lost packets. They go to random nodes at the gossip intervals.
  */
 
-import type { Member } from '../../model/member.ts';
-import { sample } from '../../model/random.ts';
+import type { Member } from '../../model/members/member.ts';
+import { sample } from '../../utils/random.ts';
 import { neighboursOf, robustDegree, withSpares } from './ring.ts';
 import type { GossipScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';

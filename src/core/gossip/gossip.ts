@@ -1,15 +1,15 @@
 /** Sends broadcasts, both in gossip rounds and piggybacked on the packets of the failure detector. */
 
-import type { Address } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
-import { sample } from '../../model/random.ts';
-import { batchBytesMax } from '../../model/batch-size.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
+import { sample } from '../../utils/random.ts';
+import { batchBytesMax } from '../../model/messages/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import { compoundHeaderBytes, compoundPartBytes } from '../bounds.ts';
 import type { GossipScope, ViewScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
-import { compoundPartsMax } from '../../model/message-bounds.ts';
+import { compoundPartsMax } from '../../model/messages/message-bounds.ts';
 
 /** Type byte of memberlist's user message, which wraps every Serf message. */
 const userMessageType = 8;

@@ -6,10 +6,10 @@
  * lack an event, at least one of them is the predecessor of a node that has it, and that node notices.
  */
 
-import type { Address } from '../../model/address.ts';
-import { unmapIp } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
-import { shuffle } from '../../model/random.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
+import { shuffle } from '../../utils/random.ts';
 import type { GossipScope } from '../scopes.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { intoPackets, sendMessages } from './gossip.ts';

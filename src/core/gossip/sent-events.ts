@@ -1,6 +1,6 @@
 /** The user events that have had their first round, and wait for acknowledgements ({@link ./passive-acks.ts}). */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 
 export interface SentEvent {
   /** The event in the form that packets carry. */

@@ -1,6 +1,6 @@
 /** Applies the admission rules of Consul's LAN gossip pool to the nodes that a join finds. */
 
-import type { Tags } from '../../model/member.ts';
+import type { Tags } from '../../model/members/member.ts';
 
 /** Identifies the Consul gossip pool to which this node belongs. */
 export interface ConsulPool {

@@ -8,7 +8,7 @@
  * can then cause needless push/pulls.
  */
 
-import { backOffMs } from '../../model/back-off.ts';
+import { backOffMs } from '../../utils/back-off.ts';
 import type { StepScope } from '../step-scope.ts';
 
 /** The growth threshold for an extra push/pull, as a fraction of the cluster size at the last push/pull. */

@@ -1,6 +1,6 @@
 /** Tracks the exchanges (TCP requests) that this engine has started and that are waiting for a result. */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { JoinTarget } from '../input.ts';
 
 /** The reason for a push/pull. */

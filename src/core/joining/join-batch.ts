@@ -3,8 +3,8 @@
  * batching, the first nodes would have to learn of the later nodes by gossip, which takes nearly twice as long.
  */
 
-import { nodeStateNumbers } from '../../model/member.ts';
-import type { PushPull } from '../../model/message.ts';
+import { nodeStateNumbers } from '../../model/members/member.ts';
+import type { PushPull } from '../../model/messages/message.ts';
 import type { EngineScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { smallClusterNodes } from './final-sync.ts';

@@ -1,9 +1,9 @@
 /** Joins a cluster, by a push/pull with each address that the user gave. */
 
-import type { Address } from '../../model/address.ts';
-import { formatAddress, ipFromBytes, sameAddress } from '../../model/address.ts';
-import { nodeStateNumbers } from '../../model/member.ts';
-import type { NodeEntry, PushPull, StreamMessage } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { formatAddress, ipFromBytes, sameAddress } from '../../model/addresses/address.ts';
+import { nodeStateNumbers } from '../../model/members/member.ts';
+import type { NodeEntry, PushPull, StreamMessage } from '../../model/messages/message.ts';
 import type { EngineScope, Writes } from '../scopes.ts';
 import type { Command, ExchangeFailure, JoinTarget } from '../input.ts';
 import { burstMs, isBatchReply } from './join-batch.ts';

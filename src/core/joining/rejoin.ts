@@ -3,9 +3,9 @@
  * it as alive once it answers, so none of them reconnects to it, or dials it as a seed.
  */
 
-import type { Address } from '../../model/address.ts';
-import { backOffMs } from '../../model/back-off.ts';
-import type { Ping } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { backOffMs } from '../../utils/back-off.ts';
+import type { Ping } from '../../model/messages/message.ts';
 import type { EngineScope } from '../scopes.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { startPushPull } from './push-pull.ts';

@@ -1,8 +1,8 @@
 /** Answers the `suspect` and `dead` messages of a packet with newer `alive` messages, all in one reply. */
 
-import type { Address } from '../../model/address.ts';
-import { formatAddress } from '../../model/address.ts';
-import type { Dead, Suspect } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Dead, Suspect } from '../../model/messages/message.ts';
 import type { SwimScope } from '../scopes.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
 import { aliveOf } from './nodes.ts';

@@ -1,6 +1,6 @@
 /** Counts the members by state, so that no rule has to walk the member list. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 
 export function isLive(member: Member | undefined): boolean {
   return member?.nodeState === 'alive' || member?.nodeState === 'suspect';

@@ -1,7 +1,7 @@
 /** The types for requests to delegates, and for their decisions. */
 
-import type { Address } from '../../model/address.ts';
-import type { Tags, Versions } from '../../model/member.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { Tags, Versions } from '../../model/members/member.ts';
 
 /** A node that is waiting to be accepted, with the data that it has announced. */
 export interface Candidate extends Address {

@@ -4,7 +4,7 @@
  * a node that has moved could lose its name to its own dead process.
  */
 
-import { ipFromBytes } from '../../model/address.ts';
+import { ipFromBytes } from '../../model/addresses/address.ts';
 import type { PingScope, QueryScope, Writes } from '../scopes.ts';
 import { checkAddress } from '../detection/address-checks.ts';
 import { internalQueries } from '../messaging/internal-query-names.ts';

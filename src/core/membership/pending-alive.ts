@@ -1,8 +1,8 @@
 /** The types for alive messages that have been received, but not yet accepted or refused. */
 
-import type { Address } from '../../model/address.ts';
-import type { Cause } from '../../model/fact.ts';
-import type { Alive } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { Cause } from '../../model/members/fact.ts';
+import type { Alive } from '../../model/messages/message.ts';
 
 /** How a message reached this node. */
 export interface Origin {

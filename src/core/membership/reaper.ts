@@ -1,6 +1,6 @@
 /** Removes members from Serf's list after they have been gone for a long time. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { SerfScope } from '../scopes.ts';
 import { isLive } from './census.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';

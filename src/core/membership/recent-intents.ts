@@ -1,8 +1,8 @@
 /** Stores join and leave intents about unknown members, because an intent can arrive before the alive message. */
 
 import { isLatestIntent } from '../../machines/order.ts';
-import { BoundedMap } from '../../model/bounded-map.ts';
-import type { LamportTime } from '../../model/lamport.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import type { LamportTime } from '../../model/members/lamport.ts';
 
 /** Maximum number of stored intents, one per unknown member. Above this limit, the oldest intent is dropped. */
 export const recentIntentsMax = 4096;

@@ -1,6 +1,6 @@
 /** Knows which failed members deserve a reconnect over TCP, where a datagram would be cheaper ({@link ./failed-members.ts}). */
 
-import type { Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/members/fact.ts';
 
 export class ReconnectHints {
   /** The members whose last answer to a probe came only by TCP. A reconnect by UDP would not find them. */

@@ -1,7 +1,7 @@
 /** The names of the nodes that SWIM knows, in the random order in which they are probed. */
 
-import type { Random } from '../../model/random.ts';
-import { randomInteger, shuffle } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
+import { randomInteger, shuffle } from '../../utils/random.ts';
 
 /**
  * Round-robin over a shuffled list. Every node is probed once per round, so a failure is noticed within at most 2n − 1

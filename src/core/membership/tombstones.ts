@@ -4,9 +4,9 @@
  * that has left join again, and then fail.
  */
 
-import type { Address } from '../../model/address.ts';
-import type { Fact } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { Fact } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { StepScope } from '../step-scope.ts';
 
 export class Tombstones {

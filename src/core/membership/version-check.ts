@@ -6,10 +6,10 @@
  * A memberlist application that breaks these rules could not join a Serf cluster either.
  */
 
-import { nodeStateNumbers } from '../../model/member.ts';
-import type { Versions } from '../../model/member.ts';
-import type { NodeEntry } from '../../model/message.ts';
-import { ownVersions, versionsFromBytes } from '../../model/versions.ts';
+import { nodeStateNumbers } from '../../model/members/member.ts';
+import type { Versions } from '../../model/members/member.ts';
+import type { NodeEntry } from '../../model/messages/message.ts';
+import { ownVersions, versionsFromBytes } from '../../model/members/versions.ts';
 import type { ViewScope } from '../scopes.ts';
 
 /** Number of version bytes needed to read a node's version ranges. With fewer bytes, the ranges are ignored. */

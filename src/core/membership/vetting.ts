@@ -1,12 +1,12 @@
 /** Asks the user's delegates before nodes are accepted. */
 
-import type { Address } from '../../model/address.ts';
-import { formatAddress, ipFromBytes } from '../../model/address.ts';
-import { sameBytes } from '../../model/bytes.ts';
-import { nodeStateNumbers } from '../../model/member.ts';
-import type { Member } from '../../model/member.ts';
-import type { Alive, NodeEntry, PushPull } from '../../model/message.ts';
-import { versionsFromBytes } from '../../model/versions.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { formatAddress, ipFromBytes } from '../../model/addresses/address.ts';
+import { sameBytes } from '../../utils/bytes.ts';
+import { nodeStateNumbers } from '../../model/members/member.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { Alive, NodeEntry, PushPull } from '../../model/messages/message.ts';
+import { versionsFromBytes } from '../../model/members/versions.ts';
 import type { Candidate, Verdict } from './delegate-request.ts';
 import { foreignPool } from '../joining/consul-pool.ts';
 import type { PendingAlive } from './pending-alive.ts';

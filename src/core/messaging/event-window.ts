@@ -1,8 +1,8 @@
 /** Stores recent user events, to detect duplicates and to replay the events to other nodes. */
 
-import { sameBytes } from '../../model/bytes.ts';
-import type { Bytes } from '../../model/message.ts';
-import type { EventSlot } from '../../model/serf-message.ts';
+import { sameBytes } from '../../utils/bytes.ts';
+import type { Bytes } from '../../model/messages/message.ts';
+import type { EventSlot } from '../../model/messages/serf-message.ts';
 import { LamportWindow } from './lamport-window.ts';
 
 interface StoredEvent {

@@ -1,6 +1,6 @@
 /** Remembers recent items by Lamport time, to detect duplicates. */
 
-import type { LamportTime } from '../../model/lamport.ts';
+import type { LamportTime } from '../../model/members/lamport.ts';
 
 interface Slot<T> {
   readonly time: LamportTime;

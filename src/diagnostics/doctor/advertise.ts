@@ -1,8 +1,8 @@
 /** Checks that this node can be reached at its advertised address. */
 
 import type { PingFault } from '../../index.ts';
-import { isLoopback } from '../../model/address.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { isLoopback } from '../../model/addresses/address.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import type { Finding } from './examination.ts';
 import { twoWayTests } from './peer-findings.ts';
 import type { PeerTest } from './peer-tests.ts';

@@ -1,8 +1,8 @@
 /** Records the name conflicts since the agent started, so that `folkmoot doctor` can report them. */
 
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 import type { FolkmootNode, NameConflict } from '../../index.ts';
-import { BoundedMap } from '../../model/bounded-map.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 

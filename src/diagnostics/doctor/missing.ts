@@ -1,8 +1,8 @@
 /** Checks whether anything still answers at the addresses of failed members. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 import type { Finding } from './examination.ts';
 import { callByTcp } from './peer-tests.ts';
 import { listed } from './words.ts';

@@ -1,7 +1,7 @@
 /** Derives findings about the network, the machine and other nodes from this node's own statistics. */
 
 import type { NodeStats } from '../../index.ts';
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { isReachable, openPortText } from '../../node/open-port.ts';
 import type { Freeze } from '../../registry/api.ts';
 import type { Finding } from './examination.ts';

@@ -1,7 +1,7 @@
 /** The findings of `folkmoot doctor` about partitioned services. */
 
-import { countsText, troublesOf } from '../../model/partition-status.ts';
-import type { PartitionStatus } from '../../model/partition-status.ts';
+import { countsText, troublesOf } from '../../model/services/partition-status.ts';
+import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { Finding } from './examination.ts';
 import { listed } from './words.ts';

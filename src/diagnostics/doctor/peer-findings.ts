@@ -1,6 +1,6 @@
 /** Turns the results of the tests with other members into findings, with remedies. */
 
-import { packetBytesDefault } from '../../model/batch-size.ts';
+import { packetBytesDefault } from '../../model/messages/batch-size.ts';
 import { packetBytesHardMin } from '../../node/options/limits.ts';
 import type { Finding } from './examination.ts';
 import { streamBytes } from './limits.ts';

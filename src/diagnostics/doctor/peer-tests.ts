@@ -1,6 +1,6 @@
 /** Tests the connection from this node to other members, and asks them to test the opposite direction. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
 import { dialMsMax, echoMsMax, pingTriesMax, visitMsMax } from './limits.ts';
 import { echoQuery, readReport, visitQuery } from './visit.ts';

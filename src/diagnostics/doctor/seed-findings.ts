@@ -1,7 +1,7 @@
 /** Reports on the node's seeds, and on whether the machine still has the node's advertised IP address. */
 
 import type { NodeStats, SeedStats } from '../../index.ts';
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 import type { Finding } from './examination.ts';
 
 /** Maximum number of addresses that a finding lists for one source. */

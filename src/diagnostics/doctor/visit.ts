@@ -5,7 +5,7 @@
  */
 
 import type { FolkmootNode } from '../../index.ts';
-import { isObject } from '../../model/is-object.ts';
+import { isObject } from '../../utils/is-object.ts';
 import { echoMsMax, visitsMax } from './limits.ts';
 import { testReachability } from './reachability.ts';
 import type { Reachability } from './reachability.ts';

@@ -1,7 +1,7 @@
 /** Measures the event loop lag of this thread. Measuring stops if nobody has read the results for a while. */
 
-import { Histogram } from '../../model/histogram.ts';
-import type { HistogramCounts } from '../../model/histogram.ts';
+import { Histogram } from '../../utils/histogram.ts';
+import type { HistogramCounts } from '../../utils/histogram.ts';
 
 export const lagTimes = {
   /** Time between two measurements of the event loop lag. */

@@ -1,6 +1,6 @@
 /** The types for a metric's description and values. */
 
-import type { HistogramCounts } from '../../model/histogram.ts';
+import type { HistogramCounts } from '../../utils/histogram.ts';
 
 export interface MetricDescription {
   /** The metric's name. As usual in Prometheus, units are base units, and a counter's name ends in `_total`. */

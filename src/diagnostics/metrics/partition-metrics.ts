@@ -1,6 +1,6 @@
 /** The samples of the metric `folkmoot_partitions`. */
 
-import type { PartitionStatus } from '../../model/partition-status.ts';
+import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { Sample } from './metric.ts';
 
 export function partitionsByCondition(statuses: readonly PartitionStatus[]): readonly Sample[] {

@@ -1,8 +1,8 @@
 /** The raw data from which the metrics of a node are computed. */
 
-import type { HistogramCounts } from '../../model/histogram.ts';
-import type { Member } from '../../model/member.ts';
-import type { PartitionStatus } from '../../model/partition-status.ts';
+import type { HistogramCounts } from '../../utils/histogram.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { NodeStats } from '../../node/api.ts';
 import type { LastReload } from '../../node/internals.ts';
 import type { RequestTally } from '../../node/observing/request-tally.ts';

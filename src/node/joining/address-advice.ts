@@ -9,10 +9,10 @@ import { once } from 'node:events';
 
 import ipaddr from 'ipaddr.js';
 
-import { isLoopback, parseIp, unmapIp } from '../../model/address.ts';
-import { gossipPort } from '../../model/default-ports.ts';
-import { parseHostPort } from '../../model/host-port.ts';
-import { sample } from '../../model/random.ts';
+import { isLoopback, parseIp, unmapIp } from '../../model/addresses/address.ts';
+import { gossipPort } from '../../model/addresses/default-ports.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
+import { sample } from '../../utils/random.ts';
 import type { FolkmootNode } from '../api.ts';
 import type { NodeInternals } from '../internals.ts';
 import { isWildcard } from '../options/option-values.ts';

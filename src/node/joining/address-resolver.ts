@@ -1,14 +1,14 @@
 /** Resolves the addresses that users pass to `join` into IP addresses to dial. */
 
 import type { JoinTarget } from '../../core/input.ts';
-import { parseIp } from '../../model/address.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import { parseIp } from '../../model/addresses/address.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { isAbsence } from '../../seeds/dns-servers.ts';
 import type { NameResolver } from '../../seeds/name-resolver.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';
 import { within } from '../../system/within.ts';
 import { abortable } from '../abort.ts';
-import { parseHostPort } from '../../model/host-port.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { optionError } from '../options/option-values.ts';
 
 /** An IP address to join, and the string that it was resolved from. */

@@ -3,8 +3,8 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 
-import { isLoopback, unmapIp } from '../../model/address.ts';
-import { errorCode } from '../../model/error-message.ts';
+import { isLoopback, unmapIp } from '../../model/addresses/address.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import type { Interfaces } from './advertise.ts';
 import type { NodeLogger } from '../logger.ts';
 import { ipsOf } from './own-addresses.ts';

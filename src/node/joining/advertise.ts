@@ -6,10 +6,10 @@ import type { NetworkInterfaceInfo } from 'node:os';
 
 import ipaddr from 'ipaddr.js';
 
-import type { Address, Cidr } from '../../model/address.ts';
-import { formatAddress, isIpAllowed, parseIp } from '../../model/address.ts';
-import { gossipPort } from '../../model/default-ports.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import type { Address, Cidr } from '../../model/addresses/address.ts';
+import { formatAddress, isIpAllowed, parseIp } from '../../model/addresses/address.ts';
+import { gossipPort } from '../../model/addresses/default-ports.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { isWildcard, optionError } from '../options/option-values.ts';
 

@@ -1,7 +1,7 @@
 /** The types that tell users which addresses `join` or the search for seeds has tried, and with what result. */
 
 import type { ExchangeFailure } from '../../core/input.ts';
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 
 /** One address that could not be joined. */
 export interface FailedAddress {

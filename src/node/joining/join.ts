@@ -2,9 +2,9 @@
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { JoinFailure } from '../../core/output.ts';
-import { formatAddress, sameAddress } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
-import { consulGossipPort } from '../../model/default-ports.ts';
+import { formatAddress, sameAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { consulGossipPort } from '../../model/addresses/default-ports.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { wireErrors } from '../../wire/wire-error.ts';
 import type { ResolvedTarget, UnresolvedAddress } from './address-resolver.ts';

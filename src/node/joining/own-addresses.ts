@@ -2,8 +2,8 @@
 
 import { networkInterfaces } from 'node:os';
 
-import type { Address } from '../../model/address.ts';
-import { isLoopback, parseIp, unmapIp } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { isLoopback, parseIp, unmapIp } from '../../model/addresses/address.ts';
 import type { Interfaces } from './advertise.ts';
 import { isWildcard } from '../options/option-values.ts';
 

@@ -1,6 +1,6 @@
 /** Implements `node.join`. The node dials each address as soon as the DNS look-up for that address is done. */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { abortable } from '../abort.ts';
 import { checkAddresses, hostAddressesMax, resolveInBatches } from './address-resolver.ts';
 import type { Resolution } from './address-resolver.ts';
@@ -8,7 +8,7 @@ import type { FailedAddress, JoinOptions, JoinResult } from '../api.ts';
 import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { checkLeniently } from '../options/lenient-options.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
+import { parseBoolean } from '../../options/parse-option.ts';
 import { ownAddresses } from './own-addresses.ts';
 
 export async function runJoin(

@@ -7,7 +7,7 @@ import { observed } from '../../system/operations.ts';
 import type { OperationInfo } from '../../system/operations.ts';
 import { hasCome } from '../../system/process-now.ts';
 import type { ReceivedQuery } from '../../core/output.ts';
-import { errorCode } from '../../model/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Commander } from '../pending-commands.ts';
 import type { QueryDefinition } from './definitions.ts';

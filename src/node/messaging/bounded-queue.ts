@@ -1,6 +1,6 @@
 /** A bounded queue. A producer pushes items, and a consumer reads them with `for await`. */
 
-import { Deferred } from '../../model/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 
 /** An async iterator that is meant for one consumer. Two consumers would each get only a part of the items. */
 export class BoundedQueue<T> implements AsyncIterableIterator<T> {

@@ -1,7 +1,7 @@
 /** Definitions of user events and queries: their names, and the types of their payloads. */
 
-import { isObject } from '../../model/is-object.ts';
-import { warnOfUsage } from '../../model/usage-warning.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { warnOfUsage } from '../../options/usage-warning.ts';
 import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from '../options/option-values.ts';

@@ -6,7 +6,7 @@
 
 import type { Observable } from 'rxjs';
 
-import { Deferred } from '../../model/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 
 /** Maximum delay of an event. It covers a join whose first SYN is lost, which TCP repeats after one second. */
 const delayMsMax = 1_500;

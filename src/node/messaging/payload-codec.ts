@@ -1,7 +1,7 @@
 /** Encodes and decodes payloads: as JSON by default, as JSON checked by a schema, or by the user's own codec. */
 
-import { isBytes } from '../../model/realms.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import { isBytes } from '../../utils/realms.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 /** Your own encoding for the payloads of an event or a query. */

@@ -1,8 +1,14 @@
 /** Implements `node.ping`, which helps to find network problems. The user chooses UDP or TCP, and the ping's size. */
 
 import type { ExchangeFailure } from '../../core/input.ts';
-import { oneOf, optional, orDefault, readOptions, wholeNumber } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import {
+  oneOf,
+  optional,
+  orDefault,
+  readOptions,
+  wholeNumber,
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { abortable } from '../abort.ts';
 import type { WaitOptions } from '../abort.ts';
 import { packetBytesHardMax } from '../options/limits.ts';

@@ -1,23 +1,23 @@
 /** Parses the options of a query: its recipients, its timeout, and how it is acknowledged and relayed. */
 
 import type { Command } from '../../core/input.ts';
-import { isStrings } from '../../model/is-object.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import type { Tags } from '../../model/member.ts';
-import { relayFactorMax } from '../../model/message-bounds.ts';
-import { optionError } from '../../model/option-error.ts';
+import { isStrings } from '../../utils/is-object.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import type { Tags } from '../../model/members/member.ts';
+import { relayFactorMax } from '../../model/messages/message-bounds.ts';
+import { optionError } from '../../options/option-error.ts';
 import {
   checked,
   optional,
   orDefault,
   readOptions,
   wholeNumber,
-} from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import type { QueryFilter } from '../../model/serf-message.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import type { QueryFilter } from '../../model/messages/serf-message.ts';
 import type { WaitOptions } from '../abort.ts';
 import type { TagsInput } from '../options/option-values.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
 import { parseTagTexts } from '../options/option-values.ts';
 
 /** The options of `node.query`. */

@@ -1,7 +1,7 @@
 /** A query that this node has sent. It provides the answers as an async iterable, and a summary at the end. */
 
 import type { QueryOutcome } from '../../core/messaging/query-summary.ts';
-import { Deferred } from '../../model/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 import { shownRecord } from '../../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 

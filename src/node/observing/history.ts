@@ -1,11 +1,11 @@
 /** Reads the journal of membership changes. Lists past changes, and rebuilds the member list of an earlier time. */
 
-import { isDate } from '../../model/realms.ts';
+import { isDate } from '../../utils/realms.ts';
 import type { Journal, JournalEntry } from '../../journal/journal.ts';
 import { timeText } from '../../journal/time-text.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { FactKind } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
+import type { FactKind } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
 import { shownMap } from '../../streams/json.ts';
 import { optionError, refuseUnknown } from '../options/option-values.ts';
 

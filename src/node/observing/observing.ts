@@ -2,7 +2,7 @@
 
 import type { JournalEntry } from '../../journal/journal.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import { historyOf, membersAt } from './history.ts';
 import type { HistoryOptions } from './history.ts';
 import { checkLeniently } from '../options/lenient-options.ts';

@@ -3,11 +3,11 @@
 import { createHash } from 'node:crypto';
 
 import type { ConsulPool } from '../../core/joining/consul-pool.ts';
-import type { NoFields } from '../../model/every-field.ts';
-import type { Tags } from '../../model/member.ts';
-import { optionError } from '../../model/option-error.ts';
-import { matching, nullable, string } from '../../model/option-table.ts';
-import type { OptionTable, OptionValues } from '../../model/option-table.ts';
+import type { NoFields } from '../../utils/every-field.ts';
+import type { Tags } from '../../model/members/member.ts';
+import { optionError } from '../../options/option-error.ts';
+import { matching, nullable, string } from '../../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 
 /** The type of the option `consul`. */
 export interface ConsulMemberInput {

@@ -3,7 +3,7 @@
  * `process.on('SIGTERM', node.leave.bind(node))` calls `leave` with the string 'SIGTERM' instead of options.
  */
 
-import { refuseMistyped } from '../../model/known-options.ts';
+import { refuseMistyped } from '../../options/known-options.ts';
 import type { NodeLogger } from '../logger.ts';
 
 /**

@@ -1,11 +1,11 @@
 /** The table of the option `limits`. Where Serf has the same setting, the default is Serf's. */
 
-import { packetBytesDefault } from '../../model/batch-size.ts';
+import { packetBytesDefault } from '../../model/messages/batch-size.ts';
 import type { ProtocolLimits } from '../../core/options.ts';
-import { userEventBytesHardMax } from '../../model/message-bounds.ts';
-import { boolean, duration, integer } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import { userEventBytesHardMax } from '../../model/messages/message-bounds.ts';
+import { boolean, duration, integer } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 
 /** The type of the option `limits`: any subset of the node's limits. */
 export type LimitsInput = Partial<

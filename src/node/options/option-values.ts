@@ -1,20 +1,20 @@
 /** Parses the values of individual options. Each error says what is wrong and how to correct it. */
 
-import type { Address, Cidr } from '../../model/address.ts';
-import { parseCidr, parseIp } from '../../model/address.ts';
+import type { Address, Cidr } from '../../model/addresses/address.ts';
+import { parseCidr, parseIp } from '../../model/addresses/address.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { Tags } from '../../model/member.ts';
-import { metaBytesMax } from '../../model/message-bounds.ts';
-import { optionError } from '../../model/option-error.ts';
-import { hidden, listOf } from '../../model/option-table.ts';
+import type { Tags } from '../../model/members/member.ts';
+import { metaBytesMax } from '../../model/messages/message-bounds.ts';
+import { optionError } from '../../options/option-error.ts';
+import { hidden, listOf } from '../../options/option-table.ts';
 import { encodeTags } from '../../wire/tags.ts';
-import { parseHostPort } from '../../model/host-port.ts';
-import { isEmptyList, isObject } from '../../model/is-object.ts';
-import { warnOfUsage } from '../../model/usage-warning.ts';
-import { isBytes, isMap, isSet } from '../../model/realms.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
+import { isEmptyList, isObject } from '../../utils/is-object.ts';
+import { warnOfUsage } from '../../options/usage-warning.ts';
+import { isBytes, isMap, isSet } from '../../utils/realms.ts';
 
-export { refuseUnknown } from '../../model/known-options.ts';
-export { parseChoice } from '../../model/parse-option.ts';
+export { refuseUnknown } from '../../options/known-options.ts';
+export { parseChoice } from '../../options/parse-option.ts';
 export { optionError };
 
 /** Tags, as a plain object or a `Map` of strings. */

@@ -1,11 +1,11 @@
 /** The option `profile` with memberlist's three timing profiles, and the defaults of a node's sizes. */
 
 import type { ProtocolLimits, ProtocolTiming } from '../../core/options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { duration, integer, parseOptions, readOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import { parseChoice } from '../../model/parse-option.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import { optionError } from '../../options/option-error.ts';
+import { duration, integer, parseOptions, readOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import { parseChoice } from '../../options/parse-option.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 import { ageRange, limitOptions, timerRange } from './limits.ts';
 
 /** The names of the built-in profiles. */

@@ -1,7 +1,7 @@
 /** The option `recorder`, which turns on the flight recorder. The recorder keeps engine inputs for a replay. */
 
-import { integer } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { integer } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { recorderDefaults } from '../../recorder/bounds.ts';
 import type { RecorderBounds } from '../../recorder/bounds.ts';
 

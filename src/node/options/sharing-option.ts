@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
-import { optionError } from '../../model/option-error.ts';
+import { optionError } from '../../options/option-error.ts';
 import type { RuntimeOptions } from '../../workers/runtime.ts';
 
 /** Maximum length of a socket path, in bytes. The limit comes from macOS, which silently truncates a longer path. */

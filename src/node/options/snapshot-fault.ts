@@ -3,7 +3,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { snapshotBytesMax } from '../../snapshot/snapshot-file.ts';
 import { SnapshotReplay } from '../../snapshot/snapshot-replay.ts';
 import { snapshotText } from '../../workers/storage/snapshot-keeper.ts';

@@ -2,8 +2,8 @@
 
 import { resolve } from 'node:path';
 
-import { boolean, duration, matching, parseOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { boolean, duration, matching, parseOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { flushIntervalMsDefault } from '../../snapshot/snapshot-file.ts';
 import type { SnapshotSettings } from '../../workers/storage/snapshot-keeper.ts';
 

@@ -1,8 +1,8 @@
 /** Parses `encryptVerify` and `labelVerify`. These options let you add a key or a label to a running cluster. */
 
-import { optionError } from '../../model/option-error.ts';
-import { boolean, nested } from '../../model/option-table.ts';
-import type { OptionTable, Parse } from '../../model/option-table.ts';
+import { optionError } from '../../options/option-error.ts';
+import { boolean, nested } from '../../options/option-table.ts';
+import type { OptionTable, Parse } from '../../options/option-table.ts';
 import type { Stage } from '../../wire/security.ts';
 
 /**

@@ -2,10 +2,10 @@
 
 import type { Observable, Subscription } from 'rxjs';
 
-import { formatAddress } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
-import type { StatusChange } from '../../model/status-change.ts';
-import { isLive } from '../../model/status-change.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { StatusChange } from '../../model/members/status-change.ts';
+import { isLive } from '../../model/members/status-change.ts';
 
 /** The fraction of members that must fail before the node suspects a partition and looks up the seeds early. */
 const lostShare = 0.25;

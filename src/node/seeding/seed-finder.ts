@@ -3,8 +3,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { JoinTarget } from '../../core/input.ts';
-import { formatAddress } from '../../model/address.ts';
-import { shuffle } from '../../model/random.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import { shuffle } from '../../utils/random.ts';
 import { processNow } from '../../system/process-now.ts';
 import { shownAddress } from '../../system/secrets.ts';
 import type { OpenResolver } from '../../seeds/name-resolver.ts';

@@ -1,9 +1,9 @@
 /** The options `seeds`, `seedIntervalMs`, `minMembers` and `ignoreOld`. */
 
-import { isLoopback, parseIp } from '../../model/address.ts';
-import { optionError } from '../../model/option-error.ts';
-import { boolean, duration, integer, readOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { isLoopback, parseIp } from '../../model/addresses/address.ts';
+import { optionError } from '../../options/option-error.ts';
+import { boolean, duration, integer, readOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';

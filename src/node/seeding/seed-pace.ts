@@ -1,7 +1,7 @@
 /** Decides how often a source of seeds is looked up, and how many of its addresses are dialled. */
 
-import { backOffMs } from '../../model/back-off.ts';
-import type { Random } from '../../model/random.ts';
+import { backOffMs } from '../../utils/back-off.ts';
+import type { Random } from '../../utils/random.ts';
 
 export interface Situation {
   /** The number of look-ups of this seed source since the last restart of the back-off. */

@@ -1,6 +1,6 @@
 /** The endpoints `agent/checks` and `agent/check/…`: the checks of this node and of its services. */
 
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 import { filterOf } from './filter-and-sort.ts';
 import { fieldsOf, parse, textAt } from './body-fields.ts';
 import { checkOfDefinition } from './check-body.ts';

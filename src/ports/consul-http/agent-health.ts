@@ -1,6 +1,6 @@
 /** The endpoints `agent/health/service/…`. Their HTTP status code shows the health of a local service. */
 
-import { nameKey } from '../../model/service.ts';
+import { nameKey } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { ownInstances } from './agent-services.ts';
 import { Answer, json } from './answer.ts';

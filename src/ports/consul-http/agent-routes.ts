@@ -2,7 +2,7 @@
 
 import { map } from 'rxjs';
 
-import { formatAddress, unmapIp } from '../../model/address.ts';
+import { formatAddress, unmapIp } from '../../model/addresses/address.ts';
 import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
 import { Answer } from './answer.ts';

@@ -1,7 +1,7 @@
 /** The endpoints `catalog/…`: members, services, and the services of a member. */
 
-import type { Member } from '../../model/member.ts';
-import { nameKey } from '../../model/service.ts';
+import type { Member } from '../../model/members/member.ts';
+import { nameKey } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { perList } from '../../registry/lookup/per-list.ts';
 import { filterOf, listOfTexts } from './filter-and-sort.ts';

@@ -1,7 +1,7 @@
 /** Converts health checks from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 import type { CheckInput, CheckOptions } from '../../registry/options/check-input.ts';
 import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 import { limits } from '../../wire/limits.ts';

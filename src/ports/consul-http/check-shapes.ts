@@ -1,7 +1,7 @@
 /** Health checks in the JSON format of Consul. */
 
-import type { Member } from '../../model/member.ts';
-import type { CheckStatus, CheckSummary } from '../../model/service.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { CheckStatus, CheckSummary } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { indexes } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';

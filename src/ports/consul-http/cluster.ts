@@ -3,9 +3,9 @@
 import { Subscription } from 'rxjs';
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
-import type { Member } from '../../model/member.ts';
-import type { LifecycleState } from '../../model/status-change.ts';
-import { isServiceName, nameKey, nodeRecordService } from '../../model/service.ts';
+import type { Member } from '../../model/members/member.ts';
+import type { LifecycleState } from '../../model/members/status-change.ts';
+import { isServiceName, nameKey, nodeRecordService } from '../../model/services/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { Registration, ServiceInstance } from '../../registry/api.ts';

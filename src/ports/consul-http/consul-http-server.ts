@@ -5,7 +5,7 @@ import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'n
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
 import type { Lack } from '../../system/descriptors.ts';

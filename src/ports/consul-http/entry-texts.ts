@@ -3,7 +3,7 @@
  * instance is serialised again.
  */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';

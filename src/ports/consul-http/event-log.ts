@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 
-import type { LamportTime } from '../../model/lamport.ts';
+import type { LamportTime } from '../../model/members/lamport.ts';
 
 /** Maximum number of events that are kept, as in Consul. */
 export const recentEventsMax = 256;

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { agentRoutes } from './agent-routes.ts';
 import { Answer, json, ReadyBody, text, wrongMethod } from './answer.ts';
 import { catalogRoutes } from './catalog-routes.ts';

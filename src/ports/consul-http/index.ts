@@ -1,6 +1,6 @@
 /** The public exports of `folkmoot/consul-http`, which serves members and services through Consul's HTTP API. */
 
-import { parseBoolean } from '../../model/parse-option.ts';
+import { parseBoolean } from '../../options/parse-option.ts';
 import { dnsDefaults } from '../dns/dns-limits.ts';
 import { resolveZone } from '../dns/dns-options.ts';
 import type { FolkmootNode } from '../../node/api.ts';

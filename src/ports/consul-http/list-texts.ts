@@ -1,6 +1,6 @@
 /** The lists that grow with the cluster, each with the cached JSON of its entries. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';

@@ -3,7 +3,7 @@
  * contains no outputs. So the main thread has to fetch the outputs from the engine's thread.
  */
 
-import type { CheckOutput } from '../../model/service.ts';
+import type { CheckOutput } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';

@@ -1,7 +1,7 @@
 /** Lists the services as targets for Prometheus's discovery by HTTP (`http_sd_configs`). */
 
-import { formatAddress } from '../../model/address.ts';
-import { isServiceName } from '../../model/service.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import { isServiceName } from '../../model/services/service.ts';
 import type { ConsulCluster } from './cluster.ts';
 
 /** The targets for all healthy instances that have a port. The URL parameters `service` and `tag` filter the list. */

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import { Deferred } from '../../model/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 import { inNextTurn } from '../../system/next-turn.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';

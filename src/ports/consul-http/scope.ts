@@ -2,7 +2,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 
-import { booleanOf } from '../../model/boolean-text.ts';
+import { booleanOf } from '../../options/boolean-text.ts';
 import { ConsulError } from './consul-request.ts';
 
 interface Selector {

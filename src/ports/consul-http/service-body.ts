@@ -1,9 +1,9 @@
 /** Converts a service from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
-import type { TaggedAddress } from '../../model/service.ts';
+import type { TaggedAddress } from '../../model/services/service.ts';
 import type { NamedService } from '../../registry/own-services/registration-types.ts';
-import { definedFields } from '../../model/every-field.ts';
-import { isObject } from '../../model/is-object.ts';
+import { definedFields } from '../../utils/every-field.ts';
+import { isObject } from '../../utils/is-object.ts';
 import {
   booleanAt,
   FieldError,

@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 
-import { unmapIp } from '../../model/address.ts';
-import type { NoFields } from '../../model/every-field.ts';
-import type { Member, MemberStatus, Tags } from '../../model/member.ts';
-import type { TaggedAddress } from '../../model/service.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { NoFields } from '../../utils/every-field.ts';
+import type { Member, MemberStatus, Tags } from '../../model/members/member.ts';
+import type { TaggedAddress } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { registryTag } from '../../registry/index.ts';
 import type { OwnServices } from './own-services.ts';

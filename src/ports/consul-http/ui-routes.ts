@@ -1,6 +1,6 @@
 /** The endpoints `internal/ui/…` of Consul's own web interface: summaries of services and nodes. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { filterAndSort, filterOf } from './filter-and-sort.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';

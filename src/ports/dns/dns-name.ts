@@ -1,6 +1,6 @@
 /** Parses DNS names in Consul's naming scheme, such as `web.service`, `v1.web.service.eu` and `db-1.node`. */
 
-import { ipFromBytes } from '../../model/address.ts';
+import { ipFromBytes } from '../../model/addresses/address.ts';
 
 export type Target =
   /**

@@ -1,8 +1,8 @@
 /** The options of a DNS server: which names it answers for, and how long its answers are valid. */
 
-import { optionError } from '../../model/option-error.ts';
-import { integer, matching, readOptions } from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+import { optionError } from '../../options/option-error.ts';
+import { integer, matching, readOptions } from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 

@@ -3,8 +3,8 @@
  * when it is first drawn. Its bytes are valid at any position, because its name is only a pointer to the question.
  */
 
-import { randomInteger, shuffle } from '../../model/random.ts';
-import type { Random } from '../../model/random.ts';
+import { randomInteger, shuffle } from '../../utils/random.ts';
+import type { Random } from '../../utils/random.ts';
 import { addressRecord } from './message.ts';
 import type { DnsRecord, Filled, ReadyRecords } from './message.ts';
 import { headerBytes, lastPointer, pointerMark, ResponseWriter } from './response-writer.ts';

@@ -46,7 +46,7 @@ export async function serveDns(node: FolkmootNode, options: DnsOptions = {}): Pr
 }
 
 export { dnsLimits } from './dns-limits.ts';
-export type { Random } from '../../model/random.ts';
+export type { Random } from '../../utils/random.ts';
 export type { DnsLimits } from './dns-limits.ts';
 export type { DnsAnswer, DnsQuestion, DnsRecord, Filled, Rcode, ReadyRecords } from './message.ts';
 export { DnsServer };

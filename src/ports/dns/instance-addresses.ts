@@ -1,6 +1,6 @@
 /** The addresses and the SRV target of each instance. They are cached, so that a change parses only one instance. */
 
-import { ipToBytes, parseIp, unmapIp } from '../../model/address.ts';
+import { ipToBytes, parseIp, unmapIp } from '../../model/addresses/address.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isDnsName } from './dns-name.ts';
 

@@ -1,6 +1,6 @@
 /** An index of the members that have DNS records. The key is the member's name in lower case. */
 
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 
 export class MemberNames {
   /** Of members whose names differ only in letter case, the last one owns the DNS name. */

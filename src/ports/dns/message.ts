@@ -1,7 +1,7 @@
 /** The types, numeric codes and helper functions for DNS queries, answers and records. */
 
-import { unmapIp } from '../../model/address.ts';
-import type { Random } from '../../model/random.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Random } from '../../utils/random.ts';
 
 /** The numeric codes of record types. */
 export const recordTypes = {

@@ -1,6 +1,6 @@
 /** Opens a DNS server for the members of a cluster. If the node has a registry, the server also resolves services. */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { Registry, ServiceInstance } from '../../registry/api.ts';

@@ -1,6 +1,6 @@
 /** Writes the parts of a DNS response one after another, with name compression and a maximum size. */
 
-import { ipToBytes } from '../../model/address.ts';
+import { ipToBytes } from '../../model/addresses/address.ts';
 import { classIn, recordTypes } from './message.ts';
 import type { DnsRecord, Filled } from './message.ts';
 

@@ -1,6 +1,6 @@
 /** Builds the A, AAAA, CNAME and SRV records for the instances of a service. */
 
-import { weightMax, weightOf } from '../../model/service.ts';
+import { weightMax, weightOf } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { healthRank } from '../../registry/lookup/selection.ts';
 import type { Addresses } from './instance-addresses.ts';

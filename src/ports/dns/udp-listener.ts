@@ -10,8 +10,8 @@ import { createSocket } from 'node:dgram';
 import type { RemoteInfo, Socket, SocketOptions } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 
-import type { Address } from '../../model/address.ts';
-import { warnOfUsage } from '../../model/usage-warning.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { warnOfUsage } from '../../options/usage-warning.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { listen } from '../../system/listen.ts';
 

@@ -1,6 +1,6 @@
 /** Writes DNS responses of at most a given size. */
 
-import type { Random } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
 import { rcodes } from './message.ts';
 import type { DnsAnswer, DnsQuery, Filled, ReadyRecords } from './message.ts';
 import { ednsBytes, headerBytes, ResponseWriter } from './response-writer.ts';

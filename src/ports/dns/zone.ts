@@ -1,9 +1,9 @@
 /** Answers DNS queries about members and services from the current state. */
 
-import { parseIp, unmapIp } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
-import { randomInteger } from '../../model/random.ts';
-import { isServiceName } from '../../model/service.ts';
+import { parseIp, unmapIp } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
+import { randomInteger } from '../../utils/random.ts';
+import { isServiceName } from '../../model/services/service.ts';
 import type { Registry, ServiceInstance } from '../../registry/api.ts';
 import { AnswerCache } from './answer-cache.ts';
 import { isDnsName, reversedIp, targetOf } from './dns-name.ts';

@@ -3,8 +3,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
 
-import { backOffMs } from '../../model/back-off.ts';
-import { reasonOf } from '../../model/check-result.ts';
+import { backOffMs } from '../../utils/back-off.ts';
+import { reasonOf } from '../../model/checks/check-result.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { RpcClient } from '../rpc/client/rpc-client.ts';
 import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';

@@ -2,8 +2,8 @@
 
 import { resolveLogger } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
 import {
   registryOptions,
   resolveRegistryOptions,

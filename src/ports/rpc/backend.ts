@@ -3,7 +3,7 @@
 import type { Observable } from 'rxjs';
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
-import type { Member } from '../../model/member.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';

@@ -1,7 +1,7 @@
 /** Encodes each member once, for all RPC responses and events that list it. */
 
-import { ipToBytes } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
+import { ipToBytes } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
 import { encodeValue } from './messages.ts';
 import { memberShape } from './protocol.ts';
 import type { RpcMember } from './protocol.ts';

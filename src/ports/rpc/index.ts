@@ -72,6 +72,6 @@ export type { ExtensionName, RpcExtension, RpcExtensions } from './server/extens
 export type { LogLevel } from './log-level.ts';
 export { rpcLimits } from './limits.ts';
 export type { BackendKeyReport, RpcKeyReport } from './answers.ts';
-export type { Bytes, Uint64 } from '../../model/message.ts';
+export type { Bytes, Uint64 } from '../../model/messages/message.ts';
 export type { MemberEventKind } from './event-filter.ts';
 export type { CommandName, RequestOf, ResponseOf } from './protocol.ts';

@@ -1,6 +1,6 @@
 /** Encodes and decodes messages of the RPC protocol: a header, and a body if there is one. */
 
-import type { Uint64 } from '../../model/message.ts';
+import type { Uint64 } from '../../model/messages/message.ts';
 import { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 import type { ValueShape } from '../../wire/shape.ts';

@@ -2,9 +2,9 @@
 
 import { Packr } from 'msgpackr/pack';
 
-import type { OwnerDelta } from '../../model/catalogue-message.ts';
-import type { Fact } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
+import type { OwnerDelta } from '../../model/messages/catalogue-message.ts';
+import type { Fact } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
 
 /** Maximum time that a long poll waits for changes. The server then responds anyway, as a heartbeat. */
 export const observeWaitMs = 5_000;

@@ -2,8 +2,8 @@
 
 import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
-import type { CheckOutput } from '../../model/service.ts';
-import type { OutputsAnswer } from '../../model/status-history.ts';
+import type { CheckOutput } from '../../model/services/service.ts';
+import type { OutputsAnswer } from '../../model/services/status-history.ts';
 import { Places } from './places.ts';
 import type { ShownReasons, ShownStep, ShownThen } from './protocol.ts';
 import { shownNode } from './shown.ts';

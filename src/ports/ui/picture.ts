@@ -1,9 +1,9 @@
 /** The cluster as the web page shows it: the full state, and the changes since the last message. */
 
 import { Timeline } from '../../journal/timeline.ts';
-import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
 import { release } from '../../model/release.ts';
-import { nameKey, nodeRecordService } from '../../model/service.ts';
+import { nameKey, nodeRecordService } from '../../model/services/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { statusOfInstances } from '../../registry/partitions/status.ts';

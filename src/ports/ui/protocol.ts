@@ -1,9 +1,9 @@
 /** The messages to the web page, as lines of JSON. All times are Unix milliseconds on the agent's clock. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
-import type { MemberStatus } from '../../model/member.ts';
-import type { PartitionCounts } from '../../model/partition-status.ts';
-import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/service.ts';
+import type { MemberStatus } from '../../model/members/member.ts';
+import type { PartitionCounts } from '../../model/services/partition-status.ts';
+import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/services/service.ts';
 
 /** Key-value pairs. An object would be unsafe, because keys come from the network and may be `__proto__`. */
 export type Pairs = readonly (readonly [key: string, value: string])[];

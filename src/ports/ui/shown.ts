@@ -1,10 +1,10 @@
 /** Converts members and instances to the form that the web page shows. */
 
 import { capabilityKey } from '../../catalogue/capability.ts';
-import { formatAddress } from '../../model/address.ts';
-import { endpointOf } from '../../model/endpoint.ts';
-import type { Member } from '../../model/member.ts';
-import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import { endpointOf } from '../../model/addresses/endpoint.ts';
+import type { Member } from '../../model/members/member.ts';
+import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';

@@ -1,12 +1,12 @@
 /** Parses the options of `resolve`, and refuses invalid combinations. */
 
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import type { ResolveOptions } from '../api.ts';
 import { selectionOf } from './selection.ts';
 import type { Selection } from './selection.ts';
 import { instancesMax } from '../options/service-values.ts';
-import { strategies } from '../../model/strategies.ts';
+import { strategies } from '../../model/services/strategies.ts';
 import type { Strategy } from './strategy.ts';
 
 export interface ResolveRequest {

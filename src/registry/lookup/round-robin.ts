@@ -1,10 +1,10 @@
 /** The counters of the strategy `round-robin`. Each combination of service and filters has its own counter. */
 
-import { BoundedMap } from '../../model/bounded-map.ts';
-import { randomInteger } from '../../model/random.ts';
-import type { Random } from '../../model/random.ts';
-import { rendezvousHash } from '../../model/rendezvous-hash.ts';
-import { nameKey } from '../../model/service.ts';
+import { BoundedMap } from '../../utils/bounded-map.ts';
+import { randomInteger } from '../../utils/random.ts';
+import type { Random } from '../../utils/random.ts';
+import { rendezvousHash } from '../../model/services/rendezvous-hash.ts';
+import { nameKey } from '../../model/services/service.ts';
 import type { InstanceKey } from '../view/instance-list.ts';
 import { perList } from './per-list.ts';
 import type { Levels } from './ranking.ts';

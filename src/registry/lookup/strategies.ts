@@ -1,8 +1,8 @@
 /** Implements the strategies that order instances. None of them modifies its input list. */
 
-import { randomInteger } from '../../model/random.ts';
-import type { Random } from '../../model/random.ts';
-import { weightOf } from '../../model/service.ts';
+import { randomInteger } from '../../utils/random.ts';
+import type { Random } from '../../utils/random.ts';
+import { weightOf } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../api.ts';
 import { highestFirst } from './highest-first.ts';
 import { perList } from './per-list.ts';

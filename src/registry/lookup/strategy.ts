@@ -1,6 +1,6 @@
 /** The strategies that order instances. */
 
-import type { strategies } from '../../model/strategies.ts';
+import type { strategies } from '../../model/services/strategies.ts';
 
 /**
  * The order in which `resolve` returns instances:

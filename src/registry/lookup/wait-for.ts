@@ -3,7 +3,7 @@
 import type { Observable } from 'rxjs';
 import { filter, map, take, throwIfEmpty } from 'rxjs';
 
-import { Deferred } from '../../model/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import { abortable, admitSignal } from '../../node/abort.ts';
 

@@ -1,7 +1,7 @@
 /** Assigns ids to checks, so that each id is unique on the node. */
 
 import type { CheckSpec } from '../../checks/check-spec.ts';
-import { optionError } from '../../model/option-error.ts';
+import { optionError } from '../../options/option-error.ts';
 import type { CheckInput } from './check-input.ts';
 import type { ResolvedService } from './service-options.ts';
 

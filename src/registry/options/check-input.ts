@@ -1,8 +1,8 @@
 /** The user-facing options of health checks, and their defaults. Times are in milliseconds. */
 
 import type { CheckTls } from '../../checks/check-spec.ts';
-import type { CheckResult } from '../../model/check-result.ts';
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckResult } from '../../model/checks/check-result.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 
 /** The options that all kinds of checks share. Their defaults are in `checkDefaults`. */
 export interface CheckOptions {

@@ -2,16 +2,16 @@
 
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
 import type { CheckProbe, CheckSpec } from '../../checks/check-spec.ts';
-import { checkKinds, isFrom } from '../../model/check-kinds.ts';
-import type { CheckKind } from '../../model/check-kinds.ts';
-import type { CheckResult } from '../../model/check-result.ts';
-import { definedFields } from '../../model/every-field.ts';
-import type { NoFields } from '../../model/every-field.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { checkDefaults, ttlDefaults } from '../../model/machine-defaults.ts';
-import type { CheckTiming } from '../../model/machine-defaults.ts';
-import { optionError } from '../../model/option-error.ts';
-import type { OptionNaming } from '../../model/option-name.ts';
+import { checkKinds, isFrom } from '../../model/checks/check-kinds.ts';
+import type { CheckKind } from '../../model/checks/check-kinds.ts';
+import type { CheckResult } from '../../model/checks/check-result.ts';
+import { definedFields } from '../../utils/every-field.ts';
+import type { NoFields } from '../../utils/every-field.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { checkDefaults, ttlDefaults } from '../../options/machine-defaults.ts';
+import type { CheckTiming } from '../../options/machine-defaults.ts';
+import { optionError } from '../../options/option-error.ts';
+import type { OptionNaming } from '../../options/option-name.ts';
 import {
   nullable,
   oneOf,
@@ -19,11 +19,11 @@ import {
   readOptions,
   shareOf,
   wholeNumber,
-} from '../../model/option-table.ts';
-import type { OptionTable, OptionValues } from '../../model/option-table.ts';
-import type { CheckStatus } from '../../model/service.ts';
-import { timerMsMax } from '../../model/timer.ts';
-import { parseInteger } from '../../model/parse-option.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../../options/option-table.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
+import { timerMsMax } from '../../utils/timer.ts';
+import { parseInteger } from '../../options/parse-option.ts';
 import { shownValue } from '../../system/secrets.ts';
 import { limits } from '../../wire/limits.ts';
 import { eventLoopDefaults } from './check-input.ts';

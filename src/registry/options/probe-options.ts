@@ -1,9 +1,9 @@
 /** Parses the options that are specific to each kind of health check. */
 
-import { definedFields } from '../../model/every-field.ts';
-import type { NoFields } from '../../model/every-field.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
+import { definedFields } from '../../utils/every-field.ts';
+import type { NoFields } from '../../utils/every-field.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
 import {
   callable,
   checked,
@@ -12,16 +12,16 @@ import {
   optional,
   orDefault,
   readOptions,
-} from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import { timerMsMax } from '../../model/timer.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 import { compileMatch } from '../../checks/body-match.ts';
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
 import type { CheckProbe } from '../../checks/check-spec.ts';
-import type { CheckKind, checkKinds } from '../../model/check-kinds.ts';
-import { parseHostPort } from '../../model/host-port.ts';
-import { isObject } from '../../model/is-object.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import type { CheckKind, checkKinds } from '../../model/checks/check-kinds.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
 import { shownValue } from '../../system/secrets.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';

@@ -3,11 +3,11 @@
 import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
-import { definedFields } from '../../model/every-field.ts';
-import type { NoFields } from '../../model/every-field.ts';
-import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import type { OptionNaming } from '../../model/option-name.ts';
+import { definedFields } from '../../utils/every-field.ts';
+import type { NoFields } from '../../utils/every-field.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
+import { optionError } from '../../options/option-error.ts';
+import type { OptionNaming } from '../../options/option-name.ts';
 import {
   isServiceAddress,
   nodeRecordId,
@@ -15,9 +15,9 @@ import {
   reservedIdPrefix,
   serviceAddressBytesMax,
   weightMax,
-} from '../../model/service.ts';
-import type { ServiceMode, ServiceRecord, TaggedAddress } from '../../model/service.ts';
-import { timerMsMax } from '../../model/timer.ts';
+} from '../../model/services/service.ts';
+import type { ServiceMode, ServiceRecord, TaggedAddress } from '../../model/services/service.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 import {
   boolean,
   choice,
@@ -28,8 +28,8 @@ import {
   parseOptions,
   readOptions,
   wholeNumber,
-} from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { serviceRecordBytes } from '../../wire/service-record.ts';
 import type { CheckInput } from './check-input.ts';
@@ -45,8 +45,8 @@ import {
   parseString,
   parseTexts,
 } from './service-values.ts';
-import { portMax } from '../../model/default-ports.ts';
-import { isObject } from '../../model/is-object.ts';
+import { portMax } from '../../model/addresses/default-ports.ts';
+import { isObject } from '../../utils/is-object.ts';
 
 /** The options of a service to register. */
 export interface ServiceInput {

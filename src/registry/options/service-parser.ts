@@ -1,7 +1,7 @@
 /** Validates a service before it is registered. If the service has a definition, also validates the metadata. */
 
-import { errorMessage } from '../../model/error-message.ts';
-import { optionError } from '../../model/option-error.ts';
+import { errorMessage } from '../../utils/error-message.ts';
+import { optionError } from '../../options/option-error.ts';
 import type { ServiceInput, ServiceMeta } from '../api.ts';
 import type { ServiceParser } from '../registry-parts.ts';
 import type { ServiceDefinition } from '../service-definition.ts';

@@ -1,13 +1,13 @@
 /** Validates the names, strings and numbers in the options of services. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { isObject } from '../../model/is-object.ts';
-import { optionError } from '../../model/option-error.ts';
-import { optionName } from '../../model/option-name.ts';
-import type { OptionNaming } from '../../model/option-name.ts';
-import { checked } from '../../model/option-table.ts';
-import type { Parse } from '../../model/option-table.ts';
-import { isServiceName, serviceNameLengthMax } from '../../model/service.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { optionError } from '../../options/option-error.ts';
+import { optionName } from '../../options/option-name.ts';
+import type { OptionNaming } from '../../options/option-name.ts';
+import { checked } from '../../options/option-table.ts';
+import type { Parse } from '../../options/option-table.ts';
+import { isServiceName, serviceNameLengthMax } from '../../model/services/service.ts';
 import { shownValue } from '../../system/secrets.ts';
 
 /** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */

@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
 import { clipped } from '../../checks/clipped.ts';
-import { optionError } from '../../model/option-error.ts';
-import type { CheckStatus, CheckSummary } from '../../model/service.ts';
+import { optionError } from '../../options/option-error.ts';
+import type { CheckStatus, CheckSummary } from '../../model/services/service.ts';
 import type { SavedService } from './saved-service.ts';
 
 interface Report {

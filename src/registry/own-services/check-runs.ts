@@ -3,8 +3,8 @@
 import { hostClock } from '../../checks/host-clock.ts';
 import { afterIdleTimeout, overloadMsMax } from '../../checks/idle-timeout.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
-import { judgeCall } from '../../model/check-result.ts';
-import type { CheckJudgement } from '../../model/check-result.ts';
+import { judgeCall } from '../../model/checks/check-result.ts';
+import type { CheckJudgement } from '../../model/checks/check-result.ts';
 import { workload } from '../../system/heartbeat.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 

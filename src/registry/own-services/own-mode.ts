@@ -1,9 +1,9 @@
 /** Computes a local service's mode from three inputs: draining, service maintenance and node maintenance. */
 
 import type { ModeState } from '../../checks/check-spec.ts';
-import type { ServiceMode } from '../../model/service.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { timerMsMax } from '../../model/timer.ts';
+import type { ServiceMode } from '../../model/services/service.ts';
+import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 import { admitSignal } from '../../node/abort.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { DrainOptions } from '../api.ts';

@@ -1,9 +1,9 @@
 /** Sends requests to the registrar. Retries a request if the engine's thread dies. */
 
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
-import { errorCode } from '../../model/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { OutputsAnswer } from '../../model/status-history.ts';
+import type { OutputsAnswer } from '../../model/services/status-history.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 
 /** Maximum number of attempts for one request. A request is retried only if the engine's thread dies. */

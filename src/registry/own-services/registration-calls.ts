@@ -3,7 +3,7 @@
  * TTL would lapse while it waits for a write that hangs.
  */
 
-import { errorCode } from '../../model/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { callQueue } from '../../node/call-queue.ts';
 

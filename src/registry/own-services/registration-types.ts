@@ -1,7 +1,7 @@
 /** The types that a registration shares with the registry and the agent. */
 
 import type { CheckStart } from '../../checks/check-spec.ts';
-import type { ServiceMode } from '../../model/service.ts';
+import type { ServiceMode } from '../../model/services/service.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { ServiceInput, ServiceInstance, ServiceMeta } from '../api.ts';
 import type { CheckIds } from '../options/check-ids.ts';

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
-import type { CheckStatus } from '../../model/service.ts';
+import type { CheckStatus } from '../../model/services/service.ts';
 import type { ServiceInput } from '../api.ts';
 
 export interface SavedService {

@@ -1,7 +1,7 @@
 /** Pure helpers for the options of a registered service. */
 
 import type { CheckSpec } from '../../checks/check-spec.ts';
-import { isObject } from '../../model/is-object.ts';
+import { isObject } from '../../utils/is-object.ts';
 import type { ServiceChange, ServiceInput, ServiceMeta } from '../api.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 import { checkIdOf } from '../options/check-ids.ts';

@@ -1,6 +1,6 @@
 /** Runs at most one job for each partition, a limited number at a time. Retries failed jobs, and aborts obsolete ones. */
 
-import { backOffMs } from '../../model/back-off.ts';
+import { backOffMs } from '../../utils/back-off.ts';
 import { inNextTurn } from '../../system/next-turn.ts';
 import type { Clock } from '../clock.ts';
 

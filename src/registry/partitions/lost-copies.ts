@@ -1,6 +1,6 @@
 /** Notices when a partition loses its last copy, and remembers the node that had it. */
 
-import { setMember } from '../../model/set-member.ts';
+import { setMember } from '../../utils/set-member.ts';
 import type { HolderTable } from './holder-table.ts';
 import { dataOf } from './peers.ts';
 import type { PeerChange } from './peers.ts';

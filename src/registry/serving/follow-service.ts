@@ -2,12 +2,12 @@
 
 import type { Observable } from 'rxjs';
 
-import { refuseUnknown } from '../../model/known-options.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
 import { Followers } from '../../node/follow.ts';
 import type { Follower, Following } from '../../node/follow.ts';
 import type { ChangeSet, FollowServiceOptions, ServiceInstance, WatchOptions } from '../api.ts';
-import { accepts, parseWhere } from '../../model/where.ts';
-import type { Where } from '../../model/where.ts';
+import { accepts, parseWhere } from '../../options/where.ts';
+import type { Where } from '../../options/where.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export interface FollowedService<Meta> {

@@ -2,7 +2,7 @@
 
 import type { AddressInfo, Server } from 'node:net';
 
-import { optionError } from '../../model/option-error.ts';
+import { optionError } from '../../options/option-error.ts';
 import { drainAtDisconnect } from './bypassed-close.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { steadyNow } from '../../system/built-ins/modules.ts';
-import { checkDefaults } from '../../model/machine-defaults.ts';
+import { checkDefaults } from '../../options/machine-defaults.ts';
 import { within } from '../../system/within.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService } from './served-service.ts';

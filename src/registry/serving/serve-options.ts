@@ -1,8 +1,8 @@
 /** The options for registering a server as a service. `registry.serve` and the Fastify plugin both use them. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { isObject } from '../../model/is-object.ts';
-import { optionError } from '../../model/option-error.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { optionError } from '../../options/option-error.ts';
 import {
   callback,
   checked,
@@ -10,9 +10,9 @@ import {
   orFalse,
   readOptions,
   wholeNumber,
-} from '../../model/option-table.ts';
-import type { OptionTable } from '../../model/option-table.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
+} from '../../options/option-table.ts';
+import type { OptionTable } from '../../options/option-table.ts';
+import { parseBoolean } from '../../options/parse-option.ts';
 import type { CheckOptions } from '../options/check-input.ts';
 import type { ServiceInput } from '../options/service-options.ts';
 import type { HealthFunction } from './health.ts';

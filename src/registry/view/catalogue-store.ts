@@ -1,7 +1,7 @@
 /** The registry's copy of the services of all members, with decoded records. */
 
 import { CatalogueReplica } from '../../catalogue/replica.ts';
-import type { ServiceRecord } from '../../model/service.ts';
+import type { ServiceRecord } from '../../model/services/service.ts';
 import { decodeServiceRecord } from '../../wire/service-record.ts';
 
 /** A service record, with the version number and the Lamport time of its last change. */

@@ -1,7 +1,7 @@
 /** Notices when a failed member has been gone for long. No fact says so, because only time has passed. */
 
-import { longGoneMs } from '../../model/long-gone.ts';
-import type { Member } from '../../model/member.ts';
+import { longGoneMs } from '../../model/members/long-gone.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { Clock } from '../clock.ts';
 
 export class LongGoneMembers {

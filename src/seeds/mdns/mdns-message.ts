@@ -5,8 +5,8 @@ import { Buffer } from 'node:buffer';
 import type { Answer, Question, RecordType } from 'dns-packet';
 import { AUTHORITATIVE_ANSWER, encode } from 'dns-packet';
 
-import type { Address } from '../../model/address.ts';
-import { unmapIp } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
 import { labelBytesMax, serviceName } from './mdns-names.ts';
 
 /** This node, as mDNS announces it to other members. */

@@ -7,9 +7,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import type { Packet } from 'dns-packet';
 
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import type { LookUp } from '../source.ts';
 import type { MdnsLimits } from './mdns-limits.ts';
 import { mdnsLimits } from './mdns-limits.ts';

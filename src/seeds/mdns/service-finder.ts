@@ -2,8 +2,8 @@
 
 import type { Answer, Packet, RecordType } from 'dns-packet';
 
-import type { Address } from '../../model/address.ts';
-import { parseIp } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { parseIp } from '../../model/addresses/address.ts';
 
 export interface Found {
   readonly addresses: readonly Address[];

@@ -5,8 +5,8 @@
  */
 
 import type { CatalogueView } from '../../catalogue/view.ts';
-import type { OwnerHead } from '../../model/catalogue-message.ts';
-import type { Member } from '../../model/member.ts';
+import type { OwnerHead } from '../../model/messages/catalogue-message.ts';
+import type { Member } from '../../model/members/member.ts';
 import {
   describeHead,
   describeState,

@@ -1,7 +1,7 @@
 /** Records every state of each member's services, so that the copies on other nodes can be verified. */
 
-import type { CatalogueEntry, OwnerHead } from '../../model/catalogue-message.ts';
-import type { Bytes } from '../../model/message.ts';
+import type { CatalogueEntry, OwnerHead } from '../../model/messages/catalogue-message.ts';
+import type { Bytes } from '../../model/messages/message.ts';
 import type { CatalogueView } from '../../catalogue/view.ts';
 
 /** The services that one member offers at one moment, keyed by service id. */

@@ -1,7 +1,7 @@
 /** Checks whether all live nodes see the same cluster. If they do not, describes one difference. */
 
-import { formatAddress, sameAddress } from '../../model/address.ts';
-import type { Member } from '../../model/member.ts';
+import { formatAddress, sameAddress } from '../../model/addresses/address.ts';
+import type { Member } from '../../model/members/member.ts';
 import { describeTags } from '../tracing/describe.ts';
 import { sameTags } from './node-checker.ts';
 import type { SimulatedNode } from '../machine/simulated-node.ts';

@@ -5,10 +5,10 @@
  */
 
 import type { EngineOptions } from '../../core/options.ts';
-import { evolve } from '../../model/evolve.ts';
-import type { Members } from '../../model/evolve.ts';
-import type { Fact } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
+import { evolve } from '../../model/members/evolve.ts';
+import type { Members } from '../../model/members/evolve.ts';
+import type { Fact } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
 import type { OpenedPacket } from '../../wire/packet.ts';
 import type { SimulatedEngine } from '../machine/world.ts';
 

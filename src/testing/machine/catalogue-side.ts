@@ -7,8 +7,8 @@ import { resumeVersionSkip } from '../../catalogue/order.ts';
 import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.ts';
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { Command } from '../../core/input.ts';
-import type { OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
-import type { Random } from '../../model/random.ts';
+import type { OwnerDelta, OwnerHead } from '../../model/messages/catalogue-message.ts';
+import type { Random } from '../../utils/random.ts';
 import { CatalogueChecker } from '../invariants/catalogue-checker.ts';
 import type { CheckedNode, PutServices } from '../invariants/catalogue-checker.ts';
 import {

@@ -1,7 +1,7 @@
 /** The member events that a simulated node emits: Serf's five kinds, plus events for suspicion and its refutation. */
 
-import type { Fact } from '../../model/fact.ts';
-import type { Member } from '../../model/member.ts';
+import type { Fact } from '../../model/members/fact.ts';
+import type { Member } from '../../model/members/member.ts';
 
 export const simulatedEventKinds = [
   'member-join',

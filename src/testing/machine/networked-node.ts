@@ -1,7 +1,7 @@
 /** The network part of a simulated machine. It holds the encryption keys and a random generator, and decodes input. */
 
-import type { Random } from '../../model/random.ts';
-import { randomInteger } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
+import { randomInteger } from '../../utils/random.ts';
 import { codec } from '../../wire/codec.ts';
 import { openPacket, sealPacket } from '../../wire/packet.ts';
 import type { OpenedPacket } from '../../wire/packet.ts';

@@ -1,6 +1,6 @@
 /** The conditions of a network link, and rules that change them. */
 
-import type { Random } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
 import { quantise } from '../machine/node-clock.ts';
 
 /** The distribution from which the latency of a packet is drawn. */

@@ -1,6 +1,6 @@
 /** The network between the simulated machines. It decides what happens to each packet and stream. */
 
-import type { Random } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
 import { defaultConditions, drawDelay } from './link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './link.ts';
 import { quantise } from '../machine/node-clock.ts';

@@ -3,8 +3,8 @@
  * simulations.
  */
 
-import type { Random } from '../../model/random.ts';
-import { randomInteger } from '../../model/random.ts';
+import type { Random } from '../../utils/random.ts';
+import { randomInteger } from '../../utils/random.ts';
 import type { Security } from '../../wire/security.ts';
 
 const nonceBytes = 12;

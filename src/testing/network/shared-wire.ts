@@ -6,9 +6,14 @@
  */
 
 import type { Codec, Decoded } from '../../core/codec.ts';
-import type { Alive, PacketMessage, PushPull, StreamMessage } from '../../model/message.ts';
-import type { SerfMessage } from '../../model/serf-message.ts';
-import { sameBytes } from '../../model/bytes.ts';
+import type {
+  Alive,
+  PacketMessage,
+  PushPull,
+  StreamMessage,
+} from '../../model/messages/message.ts';
+import type { SerfMessage } from '../../model/messages/serf-message.ts';
+import { sameBytes } from '../../utils/bytes.ts';
 import { codec as wireCodec } from '../../wire/codec.ts';
 import { readPacketMessage } from '../../wire/memberlist-reader.ts';
 import { messageTypes } from '../../wire/message-types.ts';

@@ -2,10 +2,10 @@
 
 import type { ExchangeFailure } from '../../core/input.ts';
 import type { Output } from '../../core/output.ts';
-import { formatAddress } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
-import { randomInteger } from '../../model/random.ts';
-import type { StreamMessage } from '../../model/message.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { randomInteger } from '../../utils/random.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { sealStream } from '../../wire/stream.ts';
 import { proxyConnectMs } from './link.ts';
 import type { SimulatedNetwork } from './network.ts';

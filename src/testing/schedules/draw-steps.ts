@@ -1,7 +1,7 @@
 /** Draws the steps of a schedule: faults that begin, overlap and end, and the waits between them. */
 
-import { randomInteger } from '../../model/random.ts';
-import type { Random } from '../../model/random.ts';
+import { randomInteger } from '../../utils/random.ts';
+import type { Random } from '../../utils/random.ts';
 import type { Fault } from './fault.ts';
 import type { FaultModel, FaultRequest } from './fault-model.ts';
 

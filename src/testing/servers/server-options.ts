@@ -4,8 +4,8 @@ import { optionError } from '../../node/options/option-values.ts';
 import { resolveOptions } from '../../node/options/options.ts';
 import type { NodeOptions, ResolvedOptions } from '../../node/options/options.ts';
 import { systemResolver } from '../../seeds/name-resolver.ts';
-import type { Address } from '../../model/address.ts';
-import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
 
 /** Options of `createNode` that a simulated node refuses, with the reasons. */
 const refusals = {

@@ -4,7 +4,7 @@ import type { CheckProbe, RegistrationSpec } from '../../checks/check-spec.ts';
 import type { RegistrarReply } from '../../checks/registrar-protocol.ts';
 import { Registrar } from '../../checks/registrar.ts';
 import type { RegistrarOptions } from '../../checks/registrar.ts';
-import { isFrom } from '../../model/check-kinds.ts';
+import { isFrom } from '../../model/checks/check-kinds.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { ownCheckHeader } from '../../registry/serving/health.ts';
 import type { DrivenRegistrar } from '../../workers/registrar-host.ts';

@@ -2,7 +2,7 @@
 
 import { Buffer, isUtf8 } from 'node:buffer';
 
-import { escaped } from '../../model/option-error.ts';
+import { escaped } from '../../options/option-error.ts';
 import { hideSecrets } from './secrets.ts';
 
 /** Maximum number of characters that a timeline keeps of a log line or a message. */

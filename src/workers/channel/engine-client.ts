@@ -6,8 +6,8 @@
 import { inNextTurn } from '../../system/next-turn.ts';
 import type { Command } from '../../core/input.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
-import type { OwnerDelta } from '../../model/catalogue-message.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { OwnerDelta } from '../../model/messages/catalogue-message.ts';
+import type { Fact } from '../../model/members/fact.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { DriverListener, SessionDriver } from '../driver.ts';
 import { Outbox } from './outbox.ts';

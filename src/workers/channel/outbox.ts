@@ -8,8 +8,8 @@
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { Checkpoint, Clocks } from '../../core/options.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
-import type { OwnerDelta } from '../../model/catalogue-message.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { OwnerDelta } from '../../model/messages/catalogue-message.ts';
+import type { Fact } from '../../model/members/fact.ts';
 import {
   batchesUntakenMax,
   factsPerBatchMax,

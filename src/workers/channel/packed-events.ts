@@ -3,7 +3,7 @@
  * batch itself would repeat each property name, and allocate an array buffer for each payload.
  */
 
-import { joinInto, noBytes } from '../../model/bytes.ts';
+import { joinInto, noBytes } from '../../utils/bytes.ts';
 import type { Batch, CommandAnswer, PositionedMessage } from './port-protocol.ts';
 
 /** Each event fills five cells: `time`, `name`, `coalesce`, `at`, and the end of its payload. */

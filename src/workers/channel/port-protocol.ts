@@ -17,10 +17,10 @@ import type { Verdict } from '../../core/membership/delegate-request.ts';
 import type { Command, JoinTarget } from '../../core/input.ts';
 import type { Checkpoint, Clocks } from '../../core/options.ts';
 import type { CommandResult, Note, Output } from '../../core/output.ts';
-import type { Address } from '../../model/address.ts';
-import type { OwnerDelta } from '../../model/catalogue-message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { OwnerDelta } from '../../model/messages/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
-import type { Fact } from '../../model/fact.ts';
+import type { Fact } from '../../model/members/fact.ts';
 import type { DriverStats } from '../runtime.ts';
 
 export const factsPerBatchMax = 256;

@@ -5,7 +5,7 @@
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CheckRun, Expiry, RegistrarReply } from '../../checks/registrar-protocol.ts';
-import type { OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
+import type { OwnerDelta, OwnerHead } from '../../model/messages/catalogue-message.ts';
 import type { RegistrarAnswer, RegistryUpdates } from './port-protocol.ts';
 
 /**

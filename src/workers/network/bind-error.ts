@@ -1,8 +1,8 @@
 /** Converts a socket's bind error to a `FolkmootError` that names the address and suggests a remedy. */
 
-import { formatAddress } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
-import { errorCode, errorMessage } from '../../model/error-message.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { errorCode, errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 const remedies: ReadonlyMap<string, string> = new Map([

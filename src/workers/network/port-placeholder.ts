@@ -3,7 +3,7 @@
  * process is dead. With the port open, peers mark the node as dead only if SWIM probes fail.
  */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { Transport, TransportListener } from './transport.ts';
 
 /** A transport listener that ignores packets, and closes incoming streams at once. */

@@ -1,6 +1,6 @@
 /** Encodes TCP stream messages. Detects messages that are too large to send, which can occur in a huge cluster. */
 
-import type { StreamMessage } from '../../model/message.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { limits } from '../../wire/limits.ts';
 import { encodeStreamMessage } from '../../wire/memberlist-writer.ts';
 import type { Security } from '../../wire/security.ts';

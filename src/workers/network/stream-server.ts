@@ -3,8 +3,8 @@
 import type { DropReason } from '../../core/codec.ts';
 import type { Input } from '../../core/input.ts';
 import type { Output } from '../../core/output.ts';
-import type { Address } from '../../model/address.ts';
-import type { StreamMessage } from '../../model/message.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import type { StreamMessage } from '../../model/messages/message.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
 import { limits } from '../../wire/limits.ts';

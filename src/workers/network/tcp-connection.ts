@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 
-import { unmapIp } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { systemCode } from './bind-error.ts';
 import type {
   Connection,

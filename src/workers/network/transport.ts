@@ -3,7 +3,7 @@
  * and reports events. It has no clock and no timeouts: the driver (the engine's I/O layer) handles those.
  */
 
-import type { Address } from '../../model/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import type { Lack } from '../../system/descriptors.ts';
 
 /** Why a connection failed. */

@@ -7,8 +7,8 @@ import { connect, createServer } from 'node:net';
 import type { Server, Socket as TcpSocket } from 'node:net';
 
 import { lackFor } from '../../system/descriptors.ts';
-import { unmapIp } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
+import { unmapIp } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 import { hasDualStackUdp } from '../../system/listen.ts';
 import { bindError, systemCode } from './bind-error.ts';
 import { TcpConnection, peerOf, socketIp } from './tcp-connection.ts';

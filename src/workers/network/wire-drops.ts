@@ -3,8 +3,8 @@
 import type { DropReason } from '../../core/codec.ts';
 import type { Note } from '../../core/output.ts';
 import { LogThrottle } from '../../core/log-throttle.ts';
-import { formatAddress } from '../../model/address.ts';
-import type { Address } from '../../model/address.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
 
 /** The warnings to log, by drop reason. These reasons suggest a wrong key, a missing key, or another cluster. */
 const foreign: Partial<Record<DropReason, string>> = {

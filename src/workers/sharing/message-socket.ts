@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
 import { inNextTurn } from '../../system/next-turn.ts';
-import { optionError } from '../../model/option-error.ts';
+import { optionError } from '../../options/option-error.ts';
 import { PortCodec } from '../channel/port-codec.ts';
 
 const lengthBytes = 4;

@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { capabilityKey } from '../../catalogue/capability.ts';
-import type { Tags } from '../../model/member.ts';
+import type { Tags } from '../../model/members/member.ts';
 
 export interface TagsChange {
   readonly tags: Tags;

@@ -1,7 +1,7 @@
 /** Writes the keyring file in the background, so that a slow disk does not stall gossip. */
 
 import type { Command } from '../../core/input.ts';
-import { errorMessage } from '../../model/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { within } from '../../system/within.ts';
 import { codec } from '../../wire/codec.ts';
 import { saveKeyringFile } from './keyring-file.ts';

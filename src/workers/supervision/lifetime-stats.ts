@@ -4,9 +4,9 @@
  */
 
 import type { CatalogueStats } from '../../catalogue/view.ts';
-import { sumOfHistograms } from '../../model/histogram.ts';
-import type { HistogramCounts } from '../../model/histogram.ts';
-import type { Samples } from '../../model/samples.ts';
+import { sumOfHistograms } from '../../utils/histogram.ts';
+import type { HistogramCounts } from '../../utils/histogram.ts';
+import type { Samples } from '../../utils/samples.ts';
 import type { RuntimeMeasures } from '../driver-tally.ts';
 import type { DriverStats } from '../runtime.ts';
 

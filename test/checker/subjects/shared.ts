@@ -9,7 +9,7 @@ import { createNode, profiles } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
-import { errorMessage } from '../../../src/model/error-message.ts';
+import { errorMessage } from '../../../src/utils/error-message.ts';
 import { OrderedChild } from '../../support/processes/ordered-child.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';

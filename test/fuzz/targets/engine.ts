@@ -1,6 +1,6 @@
 /** A whole node without its sockets: packets, streams and replies of strangers, and time that passes between. */
 
-import type { PacketMessage } from '../../../src/model/message.ts';
+import type { PacketMessage } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { openPacket } from '../../../src/wire/packet.ts';

@@ -1,6 +1,6 @@
 /** Regular expressions of strangers, and the small languages of event filters, handlers and durations. */
 
-import { parseGoDuration } from '../../../src/model/go-duration.ts';
+import { parseGoDuration } from '../../../src/options/go-duration.ts';
 import { parseAgentFlags } from '../../../src/agent/config/agent-flags.ts';
 import { parseHandlerScripts } from '../../../src/agent/handlers/handler-script.ts';
 import { compileMatch } from '../../../src/checks/body-match.ts';

@@ -1,6 +1,6 @@
 /** Serf's messages, relays, what internal queries carry, states, and the messages that only Folkmoot has. */
 
-import type { SerfMessage } from '../../../src/model/serf-message.ts';
+import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { protocolWords } from '../dictionary.ts';
 import { demand } from '../fuzz-target.ts';

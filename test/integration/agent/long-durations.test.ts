@@ -8,7 +8,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { serveRpc } from 'folkmoot/rpc';
 import { expect, it, vi } from 'vitest';
 
-import { timerMsMax } from '../../../src/model/timer.ts';
+import { timerMsMax } from '../../../src/utils/timer.ts';
 import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
 import { listening } from '../checks/listening.ts';
 import { embed } from '../node/embedded.ts';

@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { MainBeat } from '../../../src/checks/main-beat.ts';
 import type { CheckRun } from '../../../src/checks/registrar-protocol.ts';
-import type { CheckStatus } from '../../../src/model/service.ts';
+import type { CheckStatus } from '../../../src/model/services/service.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { blockFor } from '../support/busy.ts';
 

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { CheckStatus } from '../../../src/model/service.ts';
+import type { CheckStatus } from '../../../src/model/services/service.ts';
 import { Crew } from '../../support/processes/crew.ts';
 import { startRegistryCluster, startRegistryHost } from '../../support/nodes/service-host.ts';
 import type { HeardChange, RegistryHost } from '../../support/nodes/service-host.ts';

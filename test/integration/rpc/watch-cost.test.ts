@@ -5,7 +5,7 @@ import { connectRpc, serveRpc } from 'folkmoot/rpc';
 import { firstValueFrom } from 'rxjs';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
-import { formatAddress } from '../../../src/model/address.ts';
+import { formatAddress } from '../../../src/model/addresses/address.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 
-import type { Address } from '../../../src/model/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
 
 export interface AnsweringPeer {
   readonly address: Address;

@@ -1,6 +1,6 @@
 /** Runtime options as `createNode` would resolve them, for tests below it. */
 
-import type { Address } from '../../../src/model/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
 import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import type { RuntimeOptions } from '../../../src/workers/runtime.ts';
 

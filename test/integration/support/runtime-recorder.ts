@@ -2,9 +2,9 @@
 
 import type { Checkpoint } from '../../../src/core/options.ts';
 import type { Note } from '../../../src/core/output.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Fact } from '../../../src/model/fact.ts';
-import type { Member } from '../../../src/model/member.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import type { RuntimeListener } from '../../../src/workers/runtime.ts';
 
 export class RuntimeRecorder implements RuntimeListener {

@@ -9,7 +9,7 @@ import { stat } from 'node:fs';
 
 import { describe, expect, it } from 'vitest';
 
-import type { Address } from '../../../src/model/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
 import { Alarm } from '../../../src/workers/alarm.ts';
 import { UdpTcpTransport } from '../../../src/workers/network/udp-tcp-transport.ts';
 import { answeringPeer } from '../support/answering-peer.ts';

@@ -6,7 +6,7 @@ import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import { MainBeat } from '../../../src/checks/main-beat.ts';
 import type { CheckRun, CheckRunResult } from '../../../src/checks/registrar-protocol.ts';
-import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
 import { decodeServiceRecord } from '../../../src/wire/service-record.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { blockFor } from '../support/busy.ts';

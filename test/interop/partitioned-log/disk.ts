@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { errorCode } from '../../../src/model/error-message.ts';
+import { errorCode } from '../../../src/utils/error-message.ts';
 import { makeSmallDisk } from '../../integration/node/snapshot-place.ts';
 import type { Place } from '../../integration/node/snapshot-place.ts';
 

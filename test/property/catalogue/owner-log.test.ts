@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { isAhead } from '../../../src/catalogue/order.ts';
 import type { CatalogueVersion } from '../../../src/catalogue/order.ts';
 import { OwnerLog } from '../../../src/catalogue/owner-log.ts';
-import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 const owner = 'owner';

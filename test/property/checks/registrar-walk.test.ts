@@ -6,7 +6,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { CheckStatus, ServiceMode } from '../../../src/model/service.ts';
+import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { settled } from '../../support/fakes/manual-clock.ts';
 import { put, refused, registration, Stage, tcp } from '../../unit/checks/stage.ts';

@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { seededRandom, shuffle } from '../../../src/model/random.ts';
+import { seededRandom, shuffle } from '../../../src/utils/random.ts';
 import { createRegistry } from '../../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Members } from '../../../src/model/evolve.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Members } from '../../../src/model/members/evolve.ts';
 import { cases } from '../../support/runner/cases.ts';
 import {
   inputOf,

@@ -1,8 +1,8 @@
 /** Stories in which fewer than a third of the machines have bad links or pause, and the others have no fault at all. */
 
 import fc from 'fast-check';
-import { seededRandom, shuffle } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
+import { seededRandom, shuffle } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 

@@ -15,7 +15,7 @@ import {
 import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
 import { Coordinates } from '../../../src/coordinates/coordinates.ts';
 import { nearestFirst, rttMs } from '../../../src/coordinates/proximity.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
 

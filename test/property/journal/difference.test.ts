@@ -3,9 +3,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { factsBetween } from '../../../src/journal/difference.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Members } from '../../../src/model/evolve.ts';
-import type { Member } from '../../../src/model/member.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Members } from '../../../src/model/members/evolve.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Members } from '../../../src/model/evolve.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Members } from '../../../src/model/members/evolve.ts';
 import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';

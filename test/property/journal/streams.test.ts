@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Member } from '../../../src/model/member.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';

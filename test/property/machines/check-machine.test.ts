@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { createActor, fromPromise } from 'xstate';
 import { checkMachine, statusOfCheck } from '../../../src/machines/index.ts';
 import type { CheckMachineInput, CheckOutcome } from '../../../src/machines/index.ts';
-import type { CheckStatus } from '../../../src/model/service.ts';
+import type { CheckStatus } from '../../../src/model/services/service.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { ManualClock } from '../../support/fakes/manual-clock.ts';
 

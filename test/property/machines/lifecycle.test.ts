@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
-import type { PacketMessage } from '../../../src/model/message.ts';
+import type { PacketMessage } from '../../../src/model/messages/message.ts';
 import { changesOf } from '../../../scripts/tables/state-diagram.ts';
 import { cases } from '../../support/runner/cases.ts';
 import {

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
-import type { MemberState, NodeState } from '../../../src/model/member.ts';
+import type { MemberState, NodeState } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 /** The next state, the stored clock, and the reported change. `undefined` if an event has no effect. */

@@ -8,7 +8,7 @@ import type { ProtocolLimits, ProtocolTiming } from '../../../src/core/options.t
 import type { Output } from '../../../src/core/output.ts';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { LifecycleContext, LifecycleEvent } from '../../../src/machines/index.ts';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { names, newEngine, startedAt } from '../cluster/one-engine.ts';
 import type { Claim, Said } from '../cluster/one-engine.ts';
 import { hasReturned } from '../cluster/reference-serf.ts';

@@ -8,11 +8,11 @@ import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
 import { heardBySerf } from '../../../src/machines/member-product.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Members } from '../../../src/model/evolve.ts';
-import type { Cause, Fact, NodeDescription, NodeFact } from '../../../src/model/fact.ts';
-import type { Member } from '../../../src/model/member.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Members } from '../../../src/model/members/evolve.ts';
+import type { Cause, Fact, NodeDescription, NodeFact } from '../../../src/model/members/fact.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 import { memberEvents, nodeEvents } from '../../unit/machines/events.ts';
 
 /** Something heard about a node, after `afterMs`. `role` is the tag that a claim of life carries. */

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { metaBytesMax } from '../../../src/model/message-bounds.ts';
+import { metaBytesMax } from '../../../src/model/messages/message-bounds.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { tagsOf } from '../../unit/core/scene-messages.ts';

@@ -2,9 +2,9 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ipToBytes } from '../../../src/model/address.ts';
-import type { Address } from '../../../src/model/address.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import { ipToBytes } from '../../../src/model/addresses/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';

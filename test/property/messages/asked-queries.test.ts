@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { nodeNameLengthMax } from '../../../src/core/bounds.ts';
 import type { Command } from '../../../src/core/input.ts';
-import type { QueryFilter } from '../../../src/model/serf-message.ts';
+import type { QueryFilter } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { alive, tagsOf } from '../../unit/core/scene-messages.ts';

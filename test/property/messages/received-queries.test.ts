@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { queryFlags } from '../../../src/model/serf-message.ts';
+import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { addressOf, alive, crowd, queryOf, tagsOf } from '../../unit/core/scene-messages.ts';

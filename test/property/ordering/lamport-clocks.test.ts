@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lamportJumpMax } from '../../../src/model/lamport.ts';
-import type { SerfMessage } from '../../../src/model/serf-message.ts';
+import { lamportJumpMax } from '../../../src/model/members/lamport.ts';
+import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
 import { heard } from '../../unit/core/query-messages.ts';

@@ -1,7 +1,7 @@
 /** A push/pull between two engines, one direction at a time. */
 
 import type { Output } from '../../../src/core/output.ts';
-import type { PushPull } from '../../../src/model/message.ts';
+import type { PushPull } from '../../../src/model/messages/message.ts';
 import { addressOf } from '../../unit/core/harness.ts';
 import type { Harness } from '../../unit/core/harness.ts';
 

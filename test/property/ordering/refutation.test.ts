@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
-import type { Member } from '../../../src/model/member.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';

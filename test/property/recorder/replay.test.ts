@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Causes } from '../../../src/journal/causes.ts';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation } from '../../../src/testing/scenarios/operation.ts';

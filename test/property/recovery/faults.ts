@@ -1,7 +1,7 @@
 /** Applies the steps of a story to a fleet, and ends each fault when its time is over. */
 
-import { seededRandom, shuffle } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
+import { seededRandom, shuffle } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
 import type { LinkConditions } from '../../../src/testing/index.ts';
 import type { App, Fleet } from './fleet.ts';
 import type { Step } from './stories.ts';

@@ -1,7 +1,7 @@
 /** Gives a fleet a past, and measures what its age must not change. */
 
-import { longGoneMs } from '../../../src/model/long-gone.ts';
-import { randomInteger, seededRandom } from '../../../src/model/random.ts';
+import { longGoneMs } from '../../../src/model/members/long-gone.ts';
+import { randomInteger, seededRandom } from '../../../src/utils/random.ts';
 import type { App, Fleet } from './fleet.ts';
 import type { Past } from './stories.ts';
 import { ownersAt } from './whole.ts';

@@ -8,8 +8,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import type { FolkmootNode } from '../../../src/index.ts';
-import { errorCode } from '../../../src/model/error-message.ts';
-import type { ServiceRecord } from '../../../src/model/service.ts';
+import { errorCode } from '../../../src/utils/error-message.ts';
+import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { createRegistry, dualRegistry } from '../../../src/registry/index.ts';
 import type { Registration, Registry } from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';

@@ -6,7 +6,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
 import { SnapshotWriter } from '../../../src/snapshot/snapshot-writer.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';

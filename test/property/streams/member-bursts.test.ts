@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { VirtualTimeScheduler } from 'rxjs';
 import { expect, it } from 'vitest';
-import { sameAddress } from '../../../src/model/address.ts';
+import { sameAddress } from '../../../src/model/addresses/address.ts';
 import { coalesceMembers } from '../../../src/streams/coalesce.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { merge } from 'rxjs';
 import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
-import type { Member } from '../../../src/model/member.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { actions, changesOf, isPresent } from './changes.ts';

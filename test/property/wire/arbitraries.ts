@@ -3,8 +3,16 @@
 import fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
-import type { NodeEntry, PacketMessage, StreamMessage } from '../../../src/model/message.ts';
-import type { ConflictMember, EventSlot, SerfMessage } from '../../../src/model/serf-message.ts';
+import type {
+  NodeEntry,
+  PacketMessage,
+  StreamMessage,
+} from '../../../src/model/messages/message.ts';
+import type {
+  ConflictMember,
+  EventSlot,
+  SerfMessage,
+} from '../../../src/model/messages/serf-message.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import type { Security } from '../../../src/wire/security.ts';
 

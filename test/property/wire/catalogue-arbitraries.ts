@@ -6,8 +6,12 @@ import type {
   CatalogueMessage,
   OwnerDelta,
   OwnerHead,
-} from '../../../src/model/catalogue-message.ts';
-import type { CheckOutput, CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
+} from '../../../src/model/messages/catalogue-message.ts';
+import type {
+  CheckOutput,
+  CheckStatus,
+  ServiceRecord,
+} from '../../../src/model/services/service.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
 
 /** Counts around the sizes that msgpack tells apart. */

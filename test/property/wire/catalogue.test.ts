@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import type { CatalogueMessage } from '../../../src/model/catalogue-message.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import type { CatalogueMessage } from '../../../src/model/messages/catalogue-message.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';

@@ -5,8 +5,8 @@ import type { Input } from '../../../src/core/input.ts';
 import type { Checkpoint } from '../../../src/core/options.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { Tally } from '../../../src/core/tally.ts';
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Member } from '../../../src/model/member.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import type { SimulatedEngine } from '../../../src/testing/index.ts';
 import type { DrivenEngine } from '../../../src/workers/driver.ts';
 

@@ -13,9 +13,9 @@ import type {
   ServiceInput,
   ServiceInstance,
 } from '../../../src/registry/api.ts';
-import { shuffle } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
-import type { ServiceMode } from '../../../src/model/service.ts';
+import { shuffle } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
+import type { ServiceMode } from '../../../src/model/services/service.ts';
 import { recordOf } from './service-record.ts';
 
 /** What clients and plugins use of a registry. */

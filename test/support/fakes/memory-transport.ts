@@ -3,8 +3,8 @@
  * only the sockets are missing. Deliveries take an event loop tick, as they do through the kernel.
  */
 
-import { formatAddress } from '../../../src/model/address.ts';
-import type { Address } from '../../../src/model/address.ts';
+import { formatAddress } from '../../../src/model/addresses/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
 import { bindError } from '../../../src/workers/network/bind-error.ts';
 import { transportCounters } from '../../../src/workers/network/transport.ts';
 import type {
@@ -15,7 +15,7 @@ import type {
   TransportCounters,
   TransportListener,
 } from '../../../src/workers/network/transport.ts';
-import { portMax } from '../../../src/model/default-ports.ts';
+import { portMax } from '../../../src/model/addresses/default-ports.ts';
 
 /** The largest UDP payload over IPv4. */
 const packetBytesMax = 65_507;

@@ -1,6 +1,6 @@
 /** Records of services for tests, with the defaults that a registration has. */
 
-import type { ServiceRecord } from '../../../src/model/service.ts';
+import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { registryDefaults } from '../../../src/registry/options/registry-options.ts';
 import { resolveService } from '../../../src/registry/options/service-options.ts';
 

@@ -2,8 +2,8 @@
 
 import { fileURLToPath } from 'node:url';
 
-import type { Member } from '../../../src/model/member.ts';
-import type { CheckOutput, CheckStatus } from '../../../src/model/service.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import type { CheckOutput, CheckStatus } from '../../../src/model/services/service.ts';
 import type {
   RegistryStats,
   ServiceChange,

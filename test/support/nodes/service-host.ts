@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 
-import type { CheckOutput, CheckStatus } from '../../../src/model/service.ts';
+import type { CheckOutput, CheckStatus } from '../../../src/model/services/service.ts';
 import type {
   DrainOptions,
   Freeze,

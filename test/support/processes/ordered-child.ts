@@ -1,6 +1,6 @@
 /** A process that carries out a test's orders over IPC. Its program calls `takeOrders` of `take-orders.mjs`. */
 
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import type { ErrorRecord } from '../../../src/model/error.ts';
 import { Child } from './child.ts';
 import type { ChildOptions } from './child.ts';

@@ -4,7 +4,7 @@ import { Router } from '../../../src/clients/routing/router.ts';
 import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
-import { randomInteger, seededRandom } from '../../../src/model/random.ts';
+import { randomInteger, seededRandom } from '../../../src/utils/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { FakeRegistry, instanceAt } from '../fakes/fake-registry.ts';

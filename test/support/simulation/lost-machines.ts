@@ -1,6 +1,6 @@
 /** Simulated machines that fall silent together, with no leave, no closed connection and no refusal. */
 
-import { seededRandom, shuffle } from '../../../src/model/random.ts';
+import { seededRandom, shuffle } from '../../../src/utils/random.ts';
 import { createSimulation } from '../../../src/testing/index.ts';
 
 export interface Loss {

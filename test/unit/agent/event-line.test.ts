@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { formatLine } from '../../../src/agent/event-line.ts';
-import type { Member } from '../../../src/model/member.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 
 const member: Member = {
   name: 'web-1',

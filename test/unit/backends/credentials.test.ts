@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { CredentialSource } from '../../../src/backends/credentials.ts';
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import { certificates } from '../../support/tls/certificates.ts';
 import { keptWarnings } from '../../support/results/kept-log.ts';
 

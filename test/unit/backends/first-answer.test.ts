@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { firstAnswer, headStartMs } from '../../../src/backends/first-answer.ts';
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

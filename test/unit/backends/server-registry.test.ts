@@ -9,7 +9,7 @@ import { FullError } from '../../../src/backends/connection-error.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
 import { writeTimeoutMs, withdrawalTimeoutMs } from '../../../src/backends/write-timeouts.ts';
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { keptWarnings } from '../../support/results/kept-log.ts';

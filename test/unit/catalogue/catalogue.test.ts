@@ -3,8 +3,8 @@ import { Catalogue, epochJumpMax } from '../../../src/catalogue/catalogue.ts';
 import { epochMax } from '../../../src/catalogue/order.ts';
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CatalogueLimits } from '../../../src/catalogue/settings.ts';
-import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
-import { nodeRecordId } from '../../../src/model/service.ts';
+import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
+import { nodeRecordId } from '../../../src/model/services/service.ts';
 
 const epoch = 1_000;
 

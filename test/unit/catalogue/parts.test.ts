@@ -8,7 +8,7 @@ import {
 import { capabilityOf, capableEpoch } from '../../../src/catalogue/capability.ts';
 import { epochMax } from '../../../src/catalogue/order.ts';
 import { PendingPushes } from '../../../src/catalogue/pending-pushes.ts';
-import { TokenBucket } from '../../../src/model/token-bucket.ts';
+import { TokenBucket } from '../../../src/utils/token-bucket.ts';
 
 describe('the capability tag', () => {
   const read = (value: string): number | undefined => capableEpoch(new Map([['rg', value]]));

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { betterDelayMsMax, worseDelayMsMax } from '../../../src/checks/pending-results.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
-import type { CheckStatus } from '../../../src/model/service.ts';
+import type { CheckStatus } from '../../../src/model/services/service.ts';
 import { hanging, Stage, tcp } from './stage.ts';
 
 const ttl: CheckSpec = {

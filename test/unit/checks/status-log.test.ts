@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 
-import { nodeRecordId } from '../../../src/model/service.ts';
-import type { CheckStatus, ServiceMode } from '../../../src/model/service.ts';
-import { changesText, troubleAgeMs } from '../../../src/model/status-history.ts';
+import { nodeRecordId } from '../../../src/model/services/service.ts';
+import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
+import { changesText, troubleAgeMs } from '../../../src/model/services/status-history.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { refused, registration, Stage, tcp } from './stage.ts';
 

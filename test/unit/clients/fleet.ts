@@ -7,9 +7,9 @@ import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { Router } from '../../../src/clients/routing/router.ts';
 import { reportStatus } from '../../../src/clients/balancing/measurement.ts';
-import { seededRandom } from '../../../src/model/random.ts';
-import type { Random } from '../../../src/model/random.ts';
-import type { ServiceRecord } from '../../../src/model/service.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
+import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 

@@ -17,7 +17,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ClientOptions, ServiceReader } from '../../../src/clients/client-options.ts';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import type { ChangeSet, WatchOptions } from '../../../src/registry/api.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeNode } from '../registry/fake-node.ts';

@@ -17,7 +17,7 @@ import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
 import { createSocket } from '../../../src/clients/net/index.ts';
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
-import { errorCode } from '../../../src/model/error-message.ts';
+import { errorCode } from '../../../src/utils/error-message.ts';
 import type { Registry, ServiceInstance } from '../../../src/registry/api.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';

@@ -4,7 +4,7 @@ import { originCoordinate } from '../../../src/coordinates/coordinate.ts';
 import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
 import { Coordinates } from '../../../src/coordinates/coordinates.ts';
 import { nearestFirst, rttMs } from '../../../src/coordinates/proximity.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 
 const origin = originCoordinate(defaultCoordinateConfig);
 const at = (seconds: number): Coordinate => ({ ...origin, vec: [seconds, 0, 0, 0, 0, 0, 0, 0] });

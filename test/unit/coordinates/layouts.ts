@@ -3,8 +3,8 @@
 import { CoordinateClient } from '../../../src/coordinates/coordinate-client.ts';
 import type { CoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';
 import { defaultCoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';
-import type { Random } from '../../../src/model/random.ts';
-import { randomInteger, seededRandom } from '../../../src/model/random.ts';
+import type { Random } from '../../../src/utils/random.ts';
+import { randomInteger, seededRandom } from '../../../src/utils/random.ts';
 
 /** The round trip in seconds from each node to each; the same in both directions. */
 export type Truth = readonly (readonly number[])[];

@@ -5,7 +5,7 @@ import { CoordinateClient } from '../../../src/coordinates/coordinate-client.ts'
 import { defaultCoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';
 import { distance } from '../../../src/coordinates/coordinate.ts';
 import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { fromHex, loadVectors, toHex } from '../wire/vectors.ts';
 

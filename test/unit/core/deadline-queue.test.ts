@@ -4,7 +4,7 @@ import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { LamportWindow } from '../../../src/core/messaging/lamport-window.ts';
 import { RecentIntents, recentIntentsMax } from '../../../src/core/membership/recent-intents.ts';
 import { Roster } from '../../../src/core/membership/roster.ts';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 
 describe('the deadline queue', () => {
   it('gives timers in the order of deadline, then of arming, and none early', () => {

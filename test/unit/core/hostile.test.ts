@@ -3,10 +3,10 @@
 import { describe, expect, it } from 'vitest';
 
 import { nodeNameLengthMax } from '../../../src/core/bounds.ts';
-import { userEventBytesHardMax } from '../../../src/model/message-bounds.ts';
+import { userEventBytesHardMax } from '../../../src/model/messages/message-bounds.ts';
 import { delegateCallBytesMax } from '../../../src/core/membership/delegate-calls.ts';
 import { windowBytesMax } from '../../../src/core/messaging/lamport-window.ts';
-import type { PushPull } from '../../../src/model/message.ts';
+import type { PushPull } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { alive, Harness } from './harness.ts';
 import { asked, heard, reply } from './query-messages.ts';

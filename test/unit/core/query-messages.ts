@@ -1,6 +1,6 @@
 /** Queries and answers as others would send them. */
 
-import type { Query } from '../../../src/model/serf-message.ts';
+import type { Query } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import type { Harness } from './harness.ts';
 

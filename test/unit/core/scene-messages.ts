@@ -1,12 +1,16 @@
 /** The messages that the scripted members of a scene send. */
 
-import { ipToBytes } from '../../../src/model/address.ts';
-import type { Address } from '../../../src/model/address.ts';
-import { nodeStateNumbers } from '../../../src/model/member.ts';
-import type { Tags } from '../../../src/model/member.ts';
-import type { Alive, Dead, NodeEntry, PushPull } from '../../../src/model/message.ts';
-import type { Query, SerfState, UserEventMessage } from '../../../src/model/serf-message.ts';
-import { ownVersions, versionsToBytes } from '../../../src/model/versions.ts';
+import { ipToBytes } from '../../../src/model/addresses/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
+import { nodeStateNumbers } from '../../../src/model/members/member.ts';
+import type { Tags } from '../../../src/model/members/member.ts';
+import type { Alive, Dead, NodeEntry, PushPull } from '../../../src/model/messages/message.ts';
+import type {
+  Query,
+  SerfState,
+  UserEventMessage,
+} from '../../../src/model/messages/serf-message.ts';
+import { ownVersions, versionsToBytes } from '../../../src/model/members/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 
 /** The usual address of a member, whose name is a letter or comes from `crowd`. */

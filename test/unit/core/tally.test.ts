@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { queryFlags } from '../../../src/model/serf-message.ts';
+import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { alive, Harness } from './harness.ts';
 

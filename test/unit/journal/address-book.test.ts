@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import type { Cause, Fact } from '../../../src/model/fact.ts';
+import type { Cause, Fact } from '../../../src/model/members/fact.ts';
 import { arrival, claim, fact } from './facts.ts';
 import { reasons, texts } from './reasons.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { factsBetween } from '../../../src/journal/difference.ts';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { arrival, claim, fact, fold } from './facts.ts';
 
 const failed = [

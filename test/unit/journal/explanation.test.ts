@@ -3,7 +3,7 @@ import { repeatedStepsMax, reasonsFor } from '../../../src/journal/explanation.t
 import type { Reasons } from '../../../src/journal/explanation.ts';
 import { explanationText } from '../../../src/journal/explanation-text.ts';
 import { Journal } from '../../../src/journal/journal.ts';
-import type { Cause, Fact } from '../../../src/model/fact.ts';
+import type { Cause, Fact } from '../../../src/model/members/fact.ts';
 import { arrival, claim, fact } from './facts.ts';
 import {
   consequence,

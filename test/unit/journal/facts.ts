@@ -1,10 +1,10 @@
 /** Facts and members for tests, complete and short to write. */
 
-import { evolve } from '../../../src/model/evolve.ts';
-import type { Members } from '../../../src/model/evolve.ts';
-import type { Cause, Fact, NodeDescription } from '../../../src/model/fact.ts';
-import type { Member } from '../../../src/model/member.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import { evolve } from '../../../src/model/members/evolve.ts';
+import type { Members } from '../../../src/model/members/evolve.ts';
+import type { Cause, Fact, NodeDescription } from '../../../src/model/members/fact.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 
 export const cause: Cause = { kind: 'gossip', via: '127.0.0.1:7946' };
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 import { Journal } from '../../../src/journal/journal.ts';
-import type { Cause, NodeDescription } from '../../../src/model/fact.ts';
+import type { Cause, NodeDescription } from '../../../src/model/members/fact.ts';
 import { explain } from '../../../src/node/observing/why.ts';
 import { arrival, claim, fact } from './facts.ts';
 

@@ -3,7 +3,7 @@
 import { reasonsFor } from '../../../src/journal/explanation.ts';
 import type { Reasons } from '../../../src/journal/explanation.ts';
 import { Journal } from '../../../src/journal/journal.ts';
-import type { Cause, Fact, ProbeReport } from '../../../src/model/fact.ts';
+import type { Cause, Fact, ProbeReport } from '../../../src/model/members/fact.ts';
 import { fact } from './facts.ts';
 
 export const observer = 'us';

@@ -5,8 +5,8 @@ import { compile } from '../../../src/machines/compile.ts';
 import type { FactOf, TableOf } from '../../../src/machines/compile.ts';
 import type { NodeMachineContext, NodeMachineEvent } from '../../../src/machines/node-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
-import type { NodeFactKind } from '../../../src/model/fact.ts';
-import type { NodeState } from '../../../src/model/member.ts';
+import type { NodeFactKind } from '../../../src/model/members/fact.ts';
+import type { NodeState } from '../../../src/model/members/member.ts';
 
 interface Press {
   readonly type: 'press';

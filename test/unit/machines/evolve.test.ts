@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
-import { memberStatus } from '../../../src/model/member.ts';
+import { memberStatus } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../../property/machines/walk.ts';
 

@@ -2,8 +2,8 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 import { assign, createActor, setup } from 'xstate';
 import type { ActorRefFrom, SnapshotFrom } from 'xstate';
 import { followMember } from '../../../src/machines/index.ts';
-import type { Member } from '../../../src/model/member.ts';
-import type { LifecycleState } from '../../../src/model/status-change.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import type { LifecycleState } from '../../../src/model/members/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact } from '../journal/facts.ts';
 

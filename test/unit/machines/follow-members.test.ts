@@ -3,8 +3,8 @@ import { assign, createActor, setup } from 'xstate';
 import type { AnyActorRef } from 'xstate';
 import { followMembers } from '../../../src/machines/index.ts';
 import type { FollowedNode, MembersEvent } from '../../../src/machines/index.ts';
-import { Deferred } from '../../../src/model/deferred.ts';
-import type { Fact } from '../../../src/model/fact.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, cause, claim, fact } from '../journal/facts.ts';
 

@@ -9,7 +9,7 @@ import {
   statusOf,
 } from '../../../src/machines/member-product.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
-import type { MemberState, NodeState } from '../../../src/model/member.ts';
+import type { MemberState, NodeState } from '../../../src/model/members/member.ts';
 import { memberEventsAround, nodeEventsAround } from './events.ts';
 import { askTable } from './oracle.ts';
 

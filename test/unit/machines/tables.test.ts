@@ -6,7 +6,7 @@ import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
-import type { MemberState, NodeState } from '../../../src/model/member.ts';
+import type { MemberState, NodeState } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { memberEvents, memberEventsAround, nodeEvents, nodeEventsAround } from './events.ts';
 import { askMachine, askTable } from './oracle.ts';

@@ -1,7 +1,7 @@
 import { Subject } from 'rxjs';
 import { expect, it, vi } from 'vitest';
 
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import { abortable } from '../../../src/node/abort.ts';
 import { Lifecycle } from '../../../src/node/lifecycle.ts';
 import { Readiness } from '../../../src/node/readiness.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import type { Candidate, Verdict } from '../../../src/core/membership/delegate-request.ts';
 import type { Command } from '../../../src/core/input.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 import type { Delegates, DelegateVerdict } from '../../../src/node/delegates.ts';
 import type { NameConflict } from '../../../src/node/messaging/inbox.ts';
 import { resolveOptions } from '../../../src/node/options/options.ts';

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { RegistrarReply } from '../../../src/checks/registrar-protocol.ts';
-import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 import { internalsOf } from '../../../src/node/internals.ts';
 import type { NodeInternals } from '../../../src/node/internals.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
-import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';

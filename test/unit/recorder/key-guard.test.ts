@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
-import type { SerfMessage } from '../../../src/model/serf-message.ts';
+import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { alive } from '../core/harness.ts';

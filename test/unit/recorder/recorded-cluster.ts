@@ -1,6 +1,6 @@
 /** Simulated clusters whose engines are recorded. */
 
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { recorderDefaults } from '../../../src/recorder/bounds.ts';
 import type { RecorderBounds } from '../../../src/recorder/bounds.ts';
 import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';

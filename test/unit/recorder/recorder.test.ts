@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
 import { Causes } from '../../../src/journal/causes.ts';
-import type { PushPull } from '../../../src/model/message.ts';
+import type { PushPull } from '../../../src/model/messages/message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { recordingVersion } from '../../../src/recorder/recording.ts';
 import { replay } from '../../../src/testing/replay.ts';

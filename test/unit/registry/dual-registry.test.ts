@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registration, Registry } from '../../../src/registry/api.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';

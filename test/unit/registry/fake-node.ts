@@ -19,12 +19,12 @@ import type {
   CatalogueEntry,
   OwnerDelta,
   OwnerHead,
-} from '../../../src/model/catalogue-message.ts';
+} from '../../../src/model/messages/catalogue-message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import type { Cause } from '../../../src/model/fact.ts';
-import type { Member, MemberStatus } from '../../../src/model/member.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
-import type { CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
+import type { Cause } from '../../../src/model/members/fact.ts';
+import type { Member, MemberStatus } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
+import type { CheckStatus, ServiceRecord } from '../../../src/model/services/service.ts';
 import { CloseCallbacks } from '../../../src/node/close-callbacks.ts';
 import { internals } from '../../../src/node/internals.ts';
 import type { NodeInternals, RegistryFeed } from '../../../src/node/internals.ts';

@@ -1,7 +1,7 @@
 /** Which members of its snapshot a restarted node tries to join, and in which order. */
 
 import { expect, it } from 'vitest';
-import { seededRandom } from '../../../src/model/random.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
 import { rejoinTargets } from '../../../src/snapshot/rejoin.ts';
 import { at } from './world.ts';
 

@@ -1,9 +1,9 @@
 /** Which lines are written to a snapshot file, and that they restore the node's state. */
 
 import { describe, expect, it } from 'vitest';
-import type { Fact } from '../../../src/model/fact.ts';
-import type { Member } from '../../../src/model/member.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 import { failedMax } from '../../../src/snapshot/snapshot-fold.ts';
 import { SnapshotWriter, pendingUnitsMax } from '../../../src/snapshot/snapshot-writer.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';

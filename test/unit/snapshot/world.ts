@@ -1,10 +1,10 @@
 /** A snapshot file on a disk in memory with a clock of its own, told of members as an engine would. */
 
 import type { Note } from '../../../src/core/output.ts';
-import type { Address } from '../../../src/model/address.ts';
-import { formatAddress } from '../../../src/model/address.ts';
-import type { Fact } from '../../../src/model/fact.ts';
-import { ownVersions } from '../../../src/model/versions.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
+import { formatAddress } from '../../../src/model/addresses/address.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
 import type { SnapshotClocks } from '../../../src/snapshot/snapshot-fold.ts';
 import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/snapshot-file.ts';
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Fact, FactKind } from '../../../src/model/fact.ts';
+import type { Fact, FactKind } from '../../../src/model/members/fact.ts';
 import { eventOf } from '../../../src/streams/member-events.ts';
 import { arrival, cause, claim, fact, web } from '../journal/facts.ts';
 

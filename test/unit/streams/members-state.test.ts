@@ -2,7 +2,7 @@
 
 import { distinctUntilChanged, firstValueFrom, map, shareReplay, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
-import type { Member } from '../../../src/model/member.ts';
+import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, fact, fold } from '../journal/facts.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact, fold } from '../journal/facts.ts';
 

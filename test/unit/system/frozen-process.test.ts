@@ -17,7 +17,7 @@ import { openServerRegistry } from '../../../src/backends/server-registry.ts';
 import { WriteTimeouts } from '../../../src/backends/write-timeouts.ts';
 import { JuteWriter } from '../../../src/backends/zookeeper/jute.ts';
 import { ZkConnection } from '../../../src/backends/zookeeper/zk-connection.ts';
-import { Deferred } from '../../../src/model/deferred.ts';
+import { Deferred } from '../../../src/utils/deferred.ts';
 import { abortable } from '../../../src/node/abort.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { connectRpc } from '../../../src/ports/rpc/client/rpc-client.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { timerMsMax } from '../../../src/model/timer.ts';
+import { timerMsMax } from '../../../src/utils/timer.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { within } from '../../../src/system/within.ts';
 

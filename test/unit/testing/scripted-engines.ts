@@ -2,7 +2,7 @@
 
 import type { EngineOptions } from '../../../src/core/options.ts';
 import type { Output } from '../../../src/core/output.ts';
-import type { Fact } from '../../../src/model/fact.ts';
+import type { Fact } from '../../../src/model/members/fact.ts';
 import type { EngineFactory } from '../../../src/testing/index.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { FakeEngine } from '../../support/fakes/fake-engine.ts';

@@ -13,7 +13,9 @@ const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
 /** These folders together form the layer `clients`. */
 const sharedByClients = new Set(['routing', 'balancing', 'outliers', 'liveness', 'collections']);
 
-const protocol = ['model', 'coordinates', 'machines', 'catalogue', 'wire', 'core'];
+/** Each higher folder may import these. */
+const foundation = ['utils', 'model', 'options'];
+const protocol = ['coordinates', 'machines', 'catalogue', 'wire', 'core'];
 const belowNode = [
   ...protocol,
   'system',
@@ -27,29 +29,30 @@ const belowNode = [
 ];
 
 /**
- * The folders from the lowest to the highest, each with the lower folders that it may import. `types:` allows type
- * imports only.
+ * The folders from the lowest to the highest, each with the lower folders that it may import beside the foundation.
+ * `types:` allows type imports only.
  */
 const layers: Readonly<Record<string, readonly string[]>> = {
-  model: [],
-  coordinates: ['model'],
-  machines: ['model'],
-  catalogue: ['model'],
-  core: ['model', 'coordinates', 'machines', 'catalogue'],
+  utils: [],
+  model: ['utils'],
+  options: ['utils', 'model'],
+  coordinates: [],
+  machines: [],
+  catalogue: [],
+  core: ['coordinates', 'machines', 'catalogue'],
   // The codec is an argument of the core, so the core defines its interface.
-  wire: ['model', 'coordinates', 'types:core'],
-  system: ['model'],
-  journal: ['model', 'core', 'catalogue'],
-  recorder: ['model', 'core', 'wire'],
-  snapshot: ['model', 'core', 'journal'],
-  seeds: ['model', 'system'],
-  checks: ['system', 'model', 'machines', 'wire', 'seeds', 'types:core'],
+  wire: ['coordinates', 'types:core'],
+  system: [],
+  journal: ['core', 'catalogue'],
+  recorder: ['core', 'wire'],
+  snapshot: ['core', 'journal'],
+  seeds: ['system'],
+  checks: ['system', 'machines', 'wire', 'seeds', 'types:core'],
   workers: [...protocol, 'system', 'recorder', 'journal', 'snapshot', 'checks'],
-  streams: ['model', 'machines', 'catalogue', 'core', 'journal'],
+  streams: ['machines', 'catalogue', 'core', 'journal'],
   node: belowNode,
   registry: [
     'system',
-    'model',
     'coordinates',
     'machines',
     'catalogue',
@@ -62,20 +65,19 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   index: [...belowNode, 'node', 'registry'],
   // The clients know only the registry's interface.
-  clients: ['system', 'model', 'types:registry'],
-  undici: ['system', 'model', 'clients', 'types:registry'],
-  http: ['system', 'model', 'clients', 'types:registry'],
-  grpc: ['system', 'model', 'clients', 'types:registry'],
-  net: ['system', 'model', 'clients', 'types:registry'],
-  fastify: ['system', 'model', 'node', 'clients', 'registry'],
-  metrics: ['system', 'model', 'node', 'types:registry'],
+  clients: ['system', 'types:registry'],
+  undici: ['system', 'clients', 'types:registry'],
+  http: ['system', 'clients', 'types:registry'],
+  grpc: ['system', 'clients', 'types:registry'],
+  net: ['system', 'clients', 'types:registry'],
+  fastify: ['system', 'node', 'clients', 'registry'],
+  metrics: ['system', 'node', 'types:registry'],
   opentelemetry: ['system', 'node', 'metrics'],
-  doctor: ['system', 'model', 'node', 'index', 'types:registry'],
-  dns: ['system', 'model', 'node', 'registry'],
-  ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
+  doctor: ['system', 'node', 'index', 'types:registry'],
+  dns: ['system', 'node', 'registry'],
+  ui: ['system', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
   'consul-http': [
     'system',
-    'model',
     'coordinates',
     'wire',
     'checks',
@@ -88,7 +90,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   rpc: [
     'doctor',
     'system',
-    'model',
     'journal',
     'types:coordinates',
     'wire',
@@ -97,14 +98,13 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'index',
     'types:registry',
   ],
-  observer: ['system', 'model', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
-  backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
-  consul: ['model', 'checks', 'node', 'registry', 'backends'],
-  etcd: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
-  zookeeper: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
+  observer: ['system', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
+  backends: ['system', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
+  consul: ['checks', 'node', 'registry', 'backends'],
+  etcd: ['system', 'checks', 'node', 'registry', 'backends'],
+  zookeeper: ['system', 'checks', 'node', 'registry', 'backends'],
   mirror: [
     'system',
-    'model',
     'types:node',
     'types:rpc',
     'registry',
@@ -115,7 +115,6 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   agent: [
     'system',
-    'model',
     'coordinates',
     'streams',
     'seeds',
@@ -133,7 +132,9 @@ const layers: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages that the pure folders may use: they read no clock and know no host. */
 const purePackages: Readonly<Record<string, readonly string[]>> = {
+  utils: [],
   model: ['ipaddr.js'],
+  options: [],
   machines: ['xstate'],
   coordinates: [],
   catalogue: [],
@@ -263,7 +264,7 @@ function folderOf({ path }: SourceFile): string {
 function mayImport(file: SourceFile, from: string, isType: boolean): boolean {
   const target = folderOf({ path: posix.join(posix.dirname(file.path), from), text: '' });
   const folder = folderOf(file);
-  const allowed = layers[folder] ?? [];
+  const allowed = [...(foundation.includes(folder) ? [] : foundation), ...(layers[folder] ?? [])];
   return (
     target === folder || allowed.includes(target) || (isType && allowed.includes(`types:${target}`))
   );

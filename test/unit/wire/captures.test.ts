@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import type { PacketMessage, StreamMessage } from '../../../src/model/message.ts';
-import type { SerfMessage } from '../../../src/model/serf-message.ts';
+import type { PacketMessage, StreamMessage } from '../../../src/model/messages/message.ts';
+import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { encodeMessage } from '../../../src/wire/memberlist-writer.ts';

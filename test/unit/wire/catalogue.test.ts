@@ -5,7 +5,7 @@ import type {
   CatalogueEntry,
   CatalogueMessage,
   OwnerDelta,
-} from '../../../src/model/catalogue-message.ts';
+} from '../../../src/model/messages/catalogue-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { fromHex, toHex } from './vectors.ts';

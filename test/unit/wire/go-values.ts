@@ -5,8 +5,12 @@ import type {
   NodeEntry,
   PacketMessage,
   StreamMessage,
-} from '../../../src/model/message.ts';
-import type { ConflictMember, EventSlot, SerfMessage } from '../../../src/model/serf-message.ts';
+} from '../../../src/model/messages/message.ts';
+import type {
+  ConflictMember,
+  EventSlot,
+  SerfMessage,
+} from '../../../src/model/messages/serf-message.ts';
 import { messageTypes, serfTypes } from '../../../src/wire/message-types.ts';
 import { bytesOf, bytesOrNull, integerMapOf, integerOf, textMapOf } from './vectors.ts';
 import type { GoStruct } from './vectors.ts';

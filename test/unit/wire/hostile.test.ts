@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Query } from '../../../src/model/serf-message.ts';
+import type { Query } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { limits } from '../../../src/wire/limits.ts';

@@ -1,7 +1,7 @@
 import { pack } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
 
-import type { CheckOutput, ServiceRecord } from '../../../src/model/service.ts';
+import type { CheckOutput, ServiceRecord } from '../../../src/model/services/service.ts';
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { StreamMessage } from '../../../src/model/message.ts';
+import type { StreamMessage } from '../../../src/model/messages/message.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { encodeStreamMessage } from '../../../src/wire/memberlist-writer.ts';

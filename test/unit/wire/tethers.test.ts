@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Ack, Ping } from '../../../src/model/message.ts';
+import type { Ack, Ping } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { readPacketMessage } from '../../../src/wire/memberlist-reader.ts';
 import { fromHex, toHex } from './vectors.ts';

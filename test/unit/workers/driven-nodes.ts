@@ -4,8 +4,8 @@ import { afterEach } from 'vitest';
 
 import { processNow } from '../../../src/system/process-now.ts';
 import type { Output } from '../../../src/core/output.ts';
-import type { Address } from '../../../src/model/address.ts';
-import type { Ping } from '../../../src/model/message.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
+import type { Ping } from '../../../src/model/messages/message.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import type { Security } from '../../../src/wire/security.ts';
 import { Driver } from '../../../src/workers/driver.ts';

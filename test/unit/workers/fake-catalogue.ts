@@ -5,7 +5,7 @@ import type {
   CatalogueEntry,
   OwnerDelta,
   OwnerHead,
-} from '../../../src/model/catalogue-message.ts';
+} from '../../../src/model/messages/catalogue-message.ts';
 
 interface Log {
   readonly epoch: number;

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 
-import type { Address } from '../../../src/model/address.ts';
+import type { Address } from '../../../src/model/addresses/address.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type {
   Connection,

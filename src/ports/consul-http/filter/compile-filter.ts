@@ -1,10 +1,10 @@
 /** Compiles a filter expression to a predicate for the objects in a response. */
 
 import { compileMatch } from '../../../checks/body-match.ts';
-import { errorMessage } from '../../../model/error-message.ts';
+import { errorMessage } from '../../../utils/error-message.ts';
 import { compilingSteps } from '../../../wire/compiling-steps.ts';
 import { consulHttpLimits } from '../consul-http-limits.ts';
-import { booleanOf } from '../../../model/boolean-text.ts';
+import { booleanOf } from '../../../options/boolean-text.ts';
 import { ConsulError } from '../consul-request.ts';
 import type { FilterFields, FieldType } from './filter-fields.ts';
 import { parseFilter } from './parse-filter.ts';

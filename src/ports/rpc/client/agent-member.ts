@@ -1,7 +1,7 @@
 /** A member as an agent reports it. */
 
-import { ipFromBytes } from '../../../model/address.ts';
-import type { Address } from '../../../model/address.ts';
+import { ipFromBytes } from '../../../model/addresses/address.ts';
+import type { Address } from '../../../model/addresses/address.ts';
 import type { RpcMember } from '../protocol.ts';
 
 /** A member as an agent reports it over RPC. */

@@ -1,8 +1,8 @@
 /** Reads the arguments of the RPC client in the forms that a node takes too. */
 
-import { optionError } from '../../../model/option-error.ts';
-import { isBytes, isMap } from '../../../model/realms.ts';
-import { warnOfUsage } from '../../../model/usage-warning.ts';
+import { optionError } from '../../../options/option-error.ts';
+import { isBytes, isMap } from '../../../utils/realms.ts';
+import { warnOfUsage } from '../../../options/usage-warning.ts';
 
 /** A string is sent as UTF-8. */
 export function payloadOf(payload: unknown): Uint8Array | null {

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import util from 'node:util';
 
-import { isAggregateError, isError } from '../../../model/realms.ts';
+import { isAggregateError, isError } from '../../../utils/realms.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { rpcLimits } from '../limits.ts';
 

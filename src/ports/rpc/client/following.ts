@@ -1,6 +1,6 @@
 /** A stream that a client subscribes to. The stream can restart after a lost connection. */
 
-import { backOffMs } from '../../../model/back-off.ts';
+import { backOffMs } from '../../../utils/back-off.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import type { ValueShape } from '../../../wire/shape.ts';
 import { reconnectBackOff } from '../limits.ts';

@@ -5,8 +5,8 @@ import type { Subscriber } from 'rxjs';
 
 import type { Coordinate } from '../../../coordinates/coordinate.ts';
 import { FolkmootError } from '../../../model/error.ts';
-import { warnOfNonObject } from '../../../model/known-options.ts';
-import { warnOfCallback } from '../../../model/usage-warning.ts';
+import { warnOfNonObject } from '../../../options/known-options.ts';
+import { warnOfCallback } from '../../../options/usage-warning.ts';
 import { admitSignal } from '../../../node/abort.ts';
 import { shownRecord } from '../../../streams/json.ts';
 import { coordinateOf, keyReport } from '../answers.ts';

@@ -5,7 +5,7 @@ import type { Examination } from '../../../diagnostics/doctor/examination.ts';
 import { examine } from '../../../diagnostics/doctor/examine.ts';
 import { peersDefault, peersMax } from '../../../diagnostics/doctor/limits.ts';
 import { receiveVisits } from '../../../diagnostics/doctor/visit.ts';
-import { parseInteger } from '../../../model/parse-option.ts';
+import { parseInteger } from '../../../options/parse-option.ts';
 import type { FolkmootNode } from '../../../node/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';

@@ -1,7 +1,7 @@
 /** Reads the JSON request bodies of Folkmoot's own commands. */
 
 import { FolkmootError } from '../../../model/error.ts';
-import { isObject } from '../../../model/is-object.ts';
+import { isObject } from '../../../utils/is-object.ts';
 
 export type BodyFields = Readonly<Record<string, unknown>>;
 

@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { BehaviorSubject, first } from 'rxjs';
 
-import { errorMessage } from '../../../model/error-message.ts';
+import { errorMessage } from '../../../utils/error-message.ts';
 import { rpcLimits } from '../limits.ts';
 import { ValueReader } from '../value-reader.ts';
 import { ClientOutput } from './client-output.ts';

@@ -1,6 +1,6 @@
 /** Turns any value that a backend throws into an error message. */
 
-import { errorMessage } from '../../../model/error-message.ts';
+import { errorMessage } from '../../../utils/error-message.ts';
 
 export function errorText(error: unknown): string {
   const text = errorMessage(error);

@@ -1,6 +1,6 @@
 /** The context that a handler gets for one request. */
 
-import type { Uint64 } from '../../../model/message.ts';
+import type { Uint64 } from '../../../model/messages/message.ts';
 import type { RpcBackend } from '../backend.ts';
 import type { MembersCache } from './members-cache.ts';
 import type { StatsCache } from './stats-cache.ts';

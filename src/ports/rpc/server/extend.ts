@@ -1,6 +1,6 @@
 /** Runs the extension commands, which Folkmoot adds to Serf's protocol. */
 
-import { problemOf } from '../../../model/option-error.ts';
+import { problemOf } from '../../../options/option-error.ts';
 import { rpcErrors } from '../protocol.ts';
 import type { ExtensionBody } from '../protocol.ts';
 import { errorText } from './error-text.ts';

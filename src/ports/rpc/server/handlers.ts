@@ -1,6 +1,6 @@
 /** The handlers that implement the commands of Serf's RPC protocol. */
 
-import { isBytes } from '../../../model/realms.ts';
+import { isBytes } from '../../../utils/realms.ts';
 import { coordinateResponse, keyResponse } from '../answers.ts';
 import { parseEventFilters } from '../event-filter.ts';
 import { rpcLimits } from '../limits.ts';

@@ -1,6 +1,6 @@
 /** Selects members by the regular expressions of `members-filtered`. */
 
-import type { Member } from '../../../model/member.ts';
+import type { Member } from '../../../model/members/member.ts';
 import { compilingSteps } from '../../../wire/compiling-steps.ts';
 import { expressionSize } from '../../../wire/expression-size.ts';
 import { compileRe2 } from '../../../wire/re2.ts';

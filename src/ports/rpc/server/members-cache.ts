@@ -1,6 +1,6 @@
 /** Encodes the responses to `members` and `members-filtered`, and caches the list of all members. */
 
-import type { Member } from '../../../model/member.ts';
+import type { Member } from '../../../model/members/member.ts';
 import { SlicedQueue } from '../../../system/sliced-queue.ts';
 import type { RpcBackend } from '../backend.ts';
 import { cachedMember } from '../encoded-members.ts';

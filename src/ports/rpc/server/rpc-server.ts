@@ -5,8 +5,8 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 
 import { lackFor } from '../../../system/descriptors.ts';
 import { listen as listenAs, onBothVersions } from '../../../system/listen.ts';
-import { formatAddress, isLoopback } from '../../../model/address.ts';
-import type { Address } from '../../../model/address.ts';
+import { formatAddress, isLoopback } from '../../../model/addresses/address.ts';
+import type { Address } from '../../../model/addresses/address.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import type { RpcBackend } from '../backend.ts';
 import { rpcLimits } from '../limits.ts';

@@ -6,10 +6,10 @@
 
 import type { Observable } from 'rxjs';
 
-import { isBytes } from '../../../model/realms.ts';
+import { isBytes } from '../../../utils/realms.ts';
 import { processNow } from '../../../system/process-now.ts';
 import { isSameSecret } from '../../../system/same-secret.ts';
-import type { Uint64 } from '../../../model/message.ts';
+import type { Uint64 } from '../../../model/messages/message.ts';
 import type { ValueShape } from '../../../wire/shape.ts';
 import type { RpcBackend } from '../backend.ts';
 import { rpcLimits } from '../limits.ts';

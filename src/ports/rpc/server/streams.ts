@@ -3,8 +3,8 @@
 import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { BoundedMap } from '../../../model/bounded-map.ts';
-import type { Uint64 } from '../../../model/message.ts';
+import { BoundedMap } from '../../../utils/bounded-map.ts';
+import type { Uint64 } from '../../../model/messages/message.ts';
 import type { AgentEvent } from '../backend.ts';
 import { matchesEvent } from '../event-filter.ts';
 import type { EventFilter } from '../event-filter.ts';

@@ -1,6 +1,6 @@
 /** Turns a timeline into text. */
 
-import { escaped } from '../../../model/option-error.ts';
+import { escaped } from '../../../options/option-error.ts';
 import { seconds } from '../line.ts';
 import type { Line } from '../line.ts';
 import { traitsOf } from '../line-kinds.ts';

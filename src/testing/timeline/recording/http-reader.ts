@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer';
 
-import { ownCheckHeader } from '../../../model/check-kinds.ts';
+import { ownCheckHeader } from '../../../model/checks/check-kinds.ts';
 import { hideSecrets } from '../secrets.ts';
 import { shownText, spaced } from '../shown-text.ts';
 

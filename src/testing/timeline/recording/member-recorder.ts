@@ -1,8 +1,8 @@
 /** Puts on a timeline what one engine learns about the other members. */
 
 import { capabilityKey } from '../../../catalogue/capability.ts';
-import type { Fact } from '../../../model/fact.ts';
-import type { Member, Tags } from '../../../model/member.ts';
+import type { Fact } from '../../../model/members/fact.ts';
+import type { Member, Tags } from '../../../model/members/member.ts';
 import { eventKinds } from '../../machine/member-event.ts';
 import { describeTags } from '../../tracing/describe.ts';
 import type { Line } from '../line.ts';

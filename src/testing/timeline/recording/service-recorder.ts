@@ -1,7 +1,7 @@
 /** Puts on a timeline how the instances change in one server's registry. */
 
-import { partitionsMetaKey } from '../../../model/partitions-meta.ts';
-import { nodeRecordService } from '../../../model/service.ts';
+import { partitionsMetaKey } from '../../../model/services/partitions-meta.ts';
+import { nodeRecordService } from '../../../model/services/service.ts';
 import type { NodeInternals } from '../../../node/internals.ts';
 import type { ServiceInstance } from '../../../registry/api.ts';
 import { decodeClaim } from '../../../registry/partitions/claim.ts';

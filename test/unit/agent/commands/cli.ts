@@ -3,7 +3,7 @@
 import type { Terminal } from '../../../../src/agent/commands/command-context.ts';
 import { runProgram } from '../../../../src/agent/program.ts';
 import type { ProgramHost } from '../../../../src/agent/program-host.ts';
-import { formatAddress } from '../../../../src/model/address.ts';
+import { formatAddress } from '../../../../src/model/addresses/address.ts';
 import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
 import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
 import { RpcServer } from '../../../../src/ports/rpc/server/rpc-server.ts';

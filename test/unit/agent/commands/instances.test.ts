@@ -2,9 +2,9 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { Deferred } from '../../../../src/model/deferred.ts';
-import type { CheckOutput } from '../../../../src/model/service.ts';
-import type { OutputsAnswer } from '../../../../src/model/status-history.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
+import type { CheckOutput } from '../../../../src/model/services/service.ts';
+import type { OutputsAnswer } from '../../../../src/model/services/status-history.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';

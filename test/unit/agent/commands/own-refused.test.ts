@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { optionError } from '../../../../src/model/option-error.ts';
-import { parseInteger } from '../../../../src/model/parse-option.ts';
+import { optionError } from '../../../../src/options/option-error.ts';
+import { parseInteger } from '../../../../src/options/parse-option.ts';
 import { openCli } from './cli.ts';
 
 it.each([

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
-import { Deferred } from '../../../../src/model/deferred.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import type { Cli } from './cli.ts';
 import { openCli } from './cli.ts';

@@ -8,7 +8,7 @@ import { queryObjects } from 'node:v8';
 import { expect, it } from 'vitest';
 
 import { notifyReady } from '../../../../src/agent/daemon/notify-ready.ts';
-import { Deferred } from '../../../../src/model/deferred.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 import { silentLogger } from '../../../../src/node/logger.ts';
 import { temporaryFolder } from '../../../support/machine/temporary-folder.ts';
 import { FakeNode } from '../../registry/fake-node.ts';

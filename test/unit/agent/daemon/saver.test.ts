@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { Saver, writeMsMax } from '../../../../src/agent/daemon/saver.ts';
-import { Deferred } from '../../../../src/model/deferred.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

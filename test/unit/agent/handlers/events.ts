@@ -1,7 +1,7 @@
 /** Events and members for tests of what an agent does with them, and a log that is kept. */
 
-import type { Member } from '../../../../src/model/member.ts';
-import { ownVersions } from '../../../../src/model/versions.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
+import { ownVersions } from '../../../../src/model/members/versions.ts';
 import type { NodeLogger } from '../../../../src/node/logger.ts';
 import type { AgentEvent } from '../../../../src/ports/rpc/backend.ts';
 

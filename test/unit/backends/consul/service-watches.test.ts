@@ -11,7 +11,7 @@ import {
   dumpHeadStartMs,
   ServiceWatches,
 } from '../../../../src/backends/consul/service-watches.ts';
-import { Deferred } from '../../../../src/model/deferred.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 import { abortable } from '../../../../src/node/abort.ts';
 
 /** Starts the watches, and lets the head start pass without a dump. */

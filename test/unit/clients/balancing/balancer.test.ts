@@ -7,7 +7,7 @@ import { resolveClientOptions } from '../../../../src/clients/client-options.ts'
 import type { ClientOptions } from '../../../../src/clients/client-options.ts';
 import { Router } from '../../../../src/clients/routing/router.ts';
 import type { AttemptResult } from '../../../../src/clients/balancing/measurement.ts';
-import { seededRandom } from '../../../../src/model/random.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { FakeNode } from '../../registry/fake-node.ts';
 import { offer, play, shareOf, since } from '../fleet.ts';

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Random } from '../../../../src/model/random.ts';
+import type { Random } from '../../../../src/utils/random.ts';
 import {
   errorsOf,
   firstTakes,

@@ -6,7 +6,7 @@ import { Router } from '../../../../src/clients/routing/router.ts';
 import type { Upstream } from '../../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import type { ZonePreferenceOptions } from '../../../../src/clients/balancing/zone-preference.ts';
-import { seededRandom } from '../../../../src/model/random.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 const host = 'log.service.folkmoot';

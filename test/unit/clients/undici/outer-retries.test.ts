@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 
 import { registryInterceptor } from '../../../../src/clients/undici/index.ts';
 import type { RegistryInterceptorOptions } from '../../../../src/clients/undici/index.ts';
-import { errorCode } from '../../../../src/model/error-message.ts';
+import { errorCode } from '../../../../src/utils/error-message.ts';
 import type { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { closeAfterTest, dispatcherOf, start, url } from '../dispatchers.ts';
 import { registryOf } from '../servers.ts';

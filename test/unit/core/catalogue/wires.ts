@@ -6,9 +6,12 @@ import type { CatalogueLimits } from '../../../../src/catalogue/settings.ts';
 import type { CatalogueView } from '../../../../src/catalogue/view.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { CommandResult, Output } from '../../../../src/core/output.ts';
-import type { CatalogueMessage, OwnerDelta } from '../../../../src/model/catalogue-message.ts';
-import type { Alive } from '../../../../src/model/message.ts';
-import { seededRandom } from '../../../../src/model/random.ts';
+import type {
+  CatalogueMessage,
+  OwnerDelta,
+} from '../../../../src/model/messages/catalogue-message.ts';
+import type { Alive } from '../../../../src/model/messages/message.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { openPacket } from '../../../../src/wire/packet.ts';
 import { Harness, addressOf, alive } from '../harness.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
-import type { Ping } from '../../../../src/model/message.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
+import type { Ping } from '../../../../src/model/messages/message.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
 
 const others = ['b', 'c', 'd', 'e'];

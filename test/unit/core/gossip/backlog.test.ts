@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import type { PushPull } from '../../../../src/model/message.ts';
+import type { PushPull } from '../../../../src/model/messages/message.ts';
 import { Harness, alive } from '../harness.ts';
 
 /** A node never retires the message about itself. */

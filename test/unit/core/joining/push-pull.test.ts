@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
-import type { NodeEntry, PushPull } from '../../../../src/model/message.ts';
-import type { SerfState } from '../../../../src/model/serf-message.ts';
-import { ownVersions, versionsToBytes } from '../../../../src/model/versions.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
+import type { NodeEntry, PushPull } from '../../../../src/model/messages/message.ts';
+import type { SerfState } from '../../../../src/model/messages/serf-message.ts';
+import { ownVersions, versionsToBytes } from '../../../../src/model/members/versions.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
 
 const options = { pushPullIntervalMs: 30_000 };

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { nodeNameLengthMax } from '../../../../src/core/bounds.ts';
-import { lamportJumpMax, lastLamportTime } from '../../../../src/model/lamport.ts';
-import type { Alive } from '../../../../src/model/message.ts';
-import { metaBytesMax } from '../../../../src/model/message-bounds.ts';
+import { lamportJumpMax, lastLamportTime } from '../../../../src/model/members/lamport.ts';
+import type { Alive } from '../../../../src/model/messages/message.ts';
+import { metaBytesMax } from '../../../../src/model/messages/message-bounds.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { addressOf, alive, crowd, entryOf, eventAt, queryOf, stateOf } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';

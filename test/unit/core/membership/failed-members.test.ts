@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { pendingMax } from '../../../../src/core/membership/failed-members.ts';
-import { longGoneMs } from '../../../../src/model/long-gone.ts';
+import { longGoneMs } from '../../../../src/model/members/long-gone.ts';
 import { addressOf, alive, crowd } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';
 

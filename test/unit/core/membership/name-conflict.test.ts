@@ -1,7 +1,7 @@
 /** When a node calls a vote on its name, and how a member votes. */
 
 import { expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { addressOf, alive, queryOf, tagsOf } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';

@@ -1,8 +1,8 @@
 /** A known name is claimed from a new address, either by the restarted member or by another node. */
 
 import { describe, expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
-import type { Dead } from '../../../../src/model/message.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
+import type { Dead } from '../../../../src/model/messages/message.ts';
 import { Harness, alive } from '../harness.ts';
 
 const newIp = '127.0.0.99';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ipToBytes } from '../../../../src/model/address.ts';
+import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from '../harness.ts';
 

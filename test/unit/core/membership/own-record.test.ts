@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { incarnationMax } from '../../../../src/core/membership/nodes.ts';
-import { formatAddress } from '../../../../src/model/address.ts';
+import { formatAddress } from '../../../../src/model/addresses/address.ts';
 import { cases } from '../../../support/runner/cases.ts';
 import { addressOf, alive, crowd, dead, entryOf, stateOf, tagsOf } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';

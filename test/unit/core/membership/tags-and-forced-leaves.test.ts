@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { capabilityKey } from '../../../../src/catalogue/capability.ts';
 import { catalogueDefaults } from '../../../../src/catalogue/settings.ts';
-import { formatAddress } from '../../../../src/model/address.ts';
+import { formatAddress } from '../../../../src/model/addresses/address.ts';
 import { addressOf, alive, crowd, dead, tagsOf } from '../scene-messages.ts';
 import { Scene, outcomeOf } from '../scene.ts';
 

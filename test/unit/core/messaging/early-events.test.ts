@@ -1,7 +1,7 @@
 /** When a node sends the events from before its first join, and with which Lamport times. */
 
 import { describe, expect, it } from 'vitest';
-import type { SerfState } from '../../../../src/model/serf-message.ts';
+import type { SerfState } from '../../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { addressOf, alive, crowd, entryOf, eventAt, stateOf } from '../scene-messages.ts';
 import { Scene } from '../scene.ts';

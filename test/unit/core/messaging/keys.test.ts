@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Query } from '../../../../src/model/serf-message.ts';
+import type { Query } from '../../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { Harness, alive } from '../harness.ts';
 import { asked, heard, reply } from '../query-messages.ts';

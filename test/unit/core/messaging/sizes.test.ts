@@ -1,7 +1,7 @@
 /** An event, query or response is refused only if it exceeds its limit, and the error names the option to raise. */
 
 import { expect, it } from 'vitest';
-import { userEventBytesHardMax } from '../../../../src/model/message-bounds.ts';
+import { userEventBytesHardMax } from '../../../../src/model/messages/message-bounds.ts';
 import { eventAt, queryOf, stateOf } from '../scene-messages.ts';
 import { Scene, outcomeOf } from '../scene.ts';
 import type { Call } from '../scene.ts';

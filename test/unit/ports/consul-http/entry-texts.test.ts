@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 
-import type { Member } from '../../../../src/model/member.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
 import { joined } from '../../../../src/ports/consul-http/entry-texts.ts';
 import type { EntryText } from '../../../../src/ports/consul-http/entry-texts.ts';
 import { listTexts } from '../../../../src/ports/consul-http/list-texts.ts';

@@ -4,7 +4,7 @@ import { decode } from 'dns-packet';
 import type { SrvAnswer, StringAnswer } from 'dns-packet';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import type { Member } from '../../../../src/model/member.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
 import { MemberNames } from '../../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../../src/ports/dns/read-query.ts';
 import { ResponseWriter } from '../../../../src/ports/dns/response-writer.ts';

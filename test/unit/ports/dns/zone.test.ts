@@ -9,7 +9,7 @@ import { MemberNames } from '../../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../../src/ports/dns/zone.ts';
-import { seededRandom } from '../../../../src/model/random.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import { query } from './questions.ts';
 
 const member = (name: string, ip: string, status = 'alive') =>

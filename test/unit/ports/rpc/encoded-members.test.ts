@@ -3,7 +3,7 @@
 import { NEVER, Subject } from 'rxjs';
 import { afterEach, expect, it, vi } from 'vitest';
 
-import type { Member } from '../../../../src/model/member.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
 import { rpcMember } from '../../../../src/ports/rpc/encoded-members.ts';
 import { encodeValue } from '../../../../src/ports/rpc/messages.ts';
 import { NodeBackend } from '../../../../src/ports/rpc/node-backend.ts';

@@ -4,8 +4,8 @@ import { Subject, from } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { Coordinate } from '../../../../src/coordinates/coordinate.ts';
-import { ipFromBytes } from '../../../../src/model/address.ts';
-import type { Member, MemberState } from '../../../../src/model/member.ts';
+import { ipFromBytes } from '../../../../src/model/addresses/address.ts';
+import type { Member, MemberState } from '../../../../src/model/members/member.ts';
 import type { BackendKeyReport } from '../../../../src/ports/rpc/answers.ts';
 import type {
   AgentEvent,

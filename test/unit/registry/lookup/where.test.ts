@@ -15,8 +15,8 @@ import type {
 } from '../../../../src/registry/api.ts';
 import { defineService } from '../../../../src/registry/define-service.ts';
 import { dualRegistry } from '../../../../src/registry/dual-registry.ts';
-import { strategies } from '../../../../src/model/strategies.ts';
-import type { ServiceRecord } from '../../../../src/model/service.ts';
+import { strategies } from '../../../../src/model/services/strategies.ts';
+import type { ServiceRecord } from '../../../../src/model/services/service.ts';
 import type { StandardSchema } from '../../../../src/node/messaging/payload-codec.ts';
 import { keptWarnings } from '../../../support/results/kept-log.ts';
 import { FakeNode, turn } from '../fake-node.ts';

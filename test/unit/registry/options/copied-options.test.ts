@@ -10,7 +10,7 @@ import type { ServerRegistryOptions } from '../../../../src/backends/server-opti
 import { summaryOf } from '../../../../src/checks/check-spec.ts';
 import type { CheckTls } from '../../../../src/checks/check-spec.ts';
 import { tlsOptions } from '../../../../src/checks/tls-options.ts';
-import type { CheckSummary } from '../../../../src/model/service.ts';
+import type { CheckSummary } from '../../../../src/model/services/service.ts';
 import type { CheckOptions } from '../../../../src/registry/options/check-input.ts';
 import { resolveChecks } from '../../../../src/registry/options/check-options.ts';
 import type { RegistryOptions } from '../../../../src/registry/options/registry-options.ts';

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { replace } from '../../../../src/agent/daemon/declared-services.ts';
-import { Deferred } from '../../../../src/model/deferred.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import type { Registration } from '../../../../src/registry/api.ts';
 import { dualRegistry } from '../../../../src/registry/dual-registry.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { seededRandom } from '../../../../src/model/random.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import { countMax } from '../../../../src/registry/partitions/claim.ts';
 import { Shuffle } from '../../../../src/registry/partitions/shuffle.ts';
 

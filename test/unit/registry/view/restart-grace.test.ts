@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Cause } from '../../../../src/model/fact.ts';
+import type { Cause } from '../../../../src/model/members/fact.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
 import { recordOf } from '../../../support/fakes/service-record.ts';
 import { FakeNode } from '../fake-node.ts';

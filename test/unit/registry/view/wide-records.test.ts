@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { nodeRecordId, nodeRecordService } from '../../../../src/model/service.ts';
+import { nodeRecordId, nodeRecordService } from '../../../../src/model/services/service.ts';
 import type { ServiceRegistry } from '../../../../src/registry/service-registry.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
 import { recordOf } from '../../../support/fakes/service-record.ts';

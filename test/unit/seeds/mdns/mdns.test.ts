@@ -9,7 +9,7 @@ import { answersTo, questionOf, responseOf } from '../../../../src/seeds/mdns/md
 import { mdnsMessageBytesMax, readMessage } from '../../../../src/seeds/mdns/mdns-reader.ts';
 import { serviceName } from '../../../../src/seeds/mdns/mdns-names.ts';
 import { ServiceFinder } from '../../../../src/seeds/mdns/service-finder.ts';
-import { formatAddress } from '../../../../src/model/address.ts';
+import { formatAddress } from '../../../../src/model/addresses/address.ts';
 import { cpuTimeMs } from '../../../support/machine/cpu-time.ts';
 
 const service = serviceName('x');

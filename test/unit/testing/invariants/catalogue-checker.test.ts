@@ -4,8 +4,8 @@ import type {
   CatalogueEntry,
   OwnerDelta,
   OwnerHead,
-} from '../../../../src/model/catalogue-message.ts';
-import type { Member } from '../../../../src/model/member.ts';
+} from '../../../../src/model/messages/catalogue-message.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
 import { CatalogueChecker } from '../../../../src/testing/invariants/catalogue-checker.ts';
 import { CatalogueHistory } from '../../../../src/testing/invariants/catalogue-history.ts';
 import { FakeEngine } from '../../../support/fakes/fake-engine.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../../../src/model/random.ts';
+import { seededRandom } from '../../../../src/utils/random.ts';
 import { drawDelay } from '../../../../src/testing/network/link.ts';
 import { SimulatedNetwork, linkRulesMax } from '../../../../src/testing/network/network.ts';
 

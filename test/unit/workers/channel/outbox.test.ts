@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import type { Fact } from '../../../../src/model/fact.ts';
-import type { Member } from '../../../../src/model/member.ts';
+import type { Fact } from '../../../../src/model/members/fact.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
 import { Outbox, notesPerBatchMax } from '../../../../src/workers/channel/outbox.ts';
 import {
   factsPerBatchMax,

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import type { OwnerDelta } from '../../../../src/model/catalogue-message.ts';
-import type { Member } from '../../../../src/model/member.ts';
-import { ownVersions } from '../../../../src/model/versions.ts';
+import type { OwnerDelta } from '../../../../src/model/messages/catalogue-message.ts';
+import type { Member } from '../../../../src/model/members/member.ts';
+import { ownVersions } from '../../../../src/model/members/versions.ts';
 import { decodeText } from '../../../../src/wire/text.ts';
 import { packEvents, unpackEvents } from '../../../../src/workers/channel/packed-events.ts';
 import type { PackedEvents } from '../../../../src/workers/channel/packed-events.ts';

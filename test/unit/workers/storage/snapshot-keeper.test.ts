@@ -2,9 +2,9 @@ import { describe, expect, it, vi } from 'vitest';
 
 import type { Checkpoint } from '../../../../src/core/options.ts';
 import type { Note } from '../../../../src/core/output.ts';
-import { evolve } from '../../../../src/model/evolve.ts';
-import type { Members } from '../../../../src/model/evolve.ts';
-import type { Fact } from '../../../../src/model/fact.ts';
+import { evolve } from '../../../../src/model/members/evolve.ts';
+import type { Members } from '../../../../src/model/members/evolve.ts';
+import type { Fact } from '../../../../src/model/members/fact.ts';
 import { recoveryIntervalMs } from '../../../../src/snapshot/snapshot-file.ts';
 import {
   SnapshotKeeper,

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Journal } from '../../../../../src/journal/journal.ts';
-import type { Member } from '../../../../../src/model/member.ts';
+import type { Member } from '../../../../../src/model/members/member.ts';
 import { rpcMember } from '../../../../../src/ports/rpc/encoded-members.ts';
 import { encodeValues, valueOf } from '../../../../../src/ports/rpc/messages.ts';
 import { commands } from '../../../../../src/ports/rpc/protocol.ts';

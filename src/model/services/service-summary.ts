@@ -1,0 +1,130 @@
+/** Summarises the health of a service in one line, for the web page and the command line. */
+
+import { withoutLongGone } from '../members/long-gone.ts';
+import type { ServiceRecord } from './service.ts';
+
+/** The fields of an instance that the summary uses. */
+export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
+  readonly node: string;
+  readonly nodeStatus: string;
+  readonly nodeHealth?: string | undefined;
+  readonly maintenanceReason?: string | undefined;
+  readonly nodeMaintenanceReason?: string | undefined;
+  readonly isStale?: boolean;
+  readonly isLongGone?: boolean | undefined;
+}
+
+/** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are usable. */
+export const serviceLevels = ['down', 'degraded', 'warning', 'passing'] as const;
+export type ServiceLevel = (typeof serviceLevels)[number];
+
+export interface ServiceCondition {
+  readonly service: string;
+  readonly level: ServiceLevel;
+  /** Present if every problem is planned: each instance that has one is in maintenance or draining. */
+  readonly isPlanned?: true;
+  readonly usable: number;
+  readonly total: number;
+  /** A description of the instances' problems. Empty if there are no problems. */
+  readonly trouble: string;
+}
+
+/** Maximum number of instances that a summary lists with their problems. */
+const namedMax = 2;
+
+/** Summarises the health of a service. `usable` is the number of instances that `resolve` returns. */
+export function conditionOf(
+  service: string,
+  listed: readonly Summarised[],
+  usable: number,
+): ServiceCondition {
+  const instances = withoutLongGone(listed);
+  const total = instances.length;
+  const trouble = troublesText(instances, ({ node }) => node);
+  const level = levelOf(usable, total, trouble);
+  const isPlanned = trouble !== '' && instances.every(hasNoFault);
+  return { service, level, ...(isPlanned && { isPlanned }), usable, total, trouble };
+}
+
+/** A comparator that sorts services by health level, worst first, and then by name. */
+export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
+  const byLevel = serviceLevels.indexOf(a.level) - serviceLevels.indexOf(b.level);
+  return byLevel || (a.service < b.service ? -1 : 1);
+}
+
+interface Ranked extends Summarised {
+  readonly id: string;
+  readonly status: string;
+}
+
+/** Summarises the state of an instance in one word. */
+export function instanceStatusOf({ nodeStatus, mode, status }: Ranked): string {
+  if (nodeStatus === 'failed') return 'failed';
+  return mode === 'serving' ? status : mode;
+}
+
+const statusOrder = ['failed', 'critical', 'warning', 'maintenance', 'draining', 'passing'];
+
+/** A comparator that sorts instances by status, node and id. Those of members that failed long ago come last. */
+export function worstInstanceFirst(a: Ranked, b: Ranked): number {
+  const byAge = Number(a.isLongGone === true) - Number(b.isLongGone === true);
+  const byStatus =
+    statusOrder.indexOf(instanceStatusOf(a)) - statusOrder.indexOf(instanceStatusOf(b));
+  const isBefore = a.node === b.node ? a.id < b.id : a.node < b.node;
+  return byAge || byStatus || (isBefore ? -1 : 1);
+}
+
+/** Describes the problem of an instance. Returns an empty string if the instance is healthy. */
+export function troubleOf(instance: Summarised): string {
+  const { nodeStatus, mode, checks, nodeHealth } = instance;
+  const reason = instance.maintenanceReason || instance.nodeMaintenanceReason;
+  if (nodeStatus === 'failed') return 'node failed';
+  if (mode === 'draining') return 'draining';
+  if (mode === 'maintenance') return reason ? `in maintenance: ${reason}` : 'in maintenance';
+  const ill = checks.filter(({ status }) => status !== 'passing');
+  if (ill.length > 0) {
+    const all =
+      nodeHealth === 'critical' ? [...ill, { name: 'node check', status: nodeHealth }] : ill;
+    return all
+      .toSorted((a, b) => Number(b.status === 'critical') - Number(a.status === 'critical'))
+      .map(({ name, status }) => `${name} ${status}`)
+      .join(', ');
+  }
+  if (nodeHealth !== undefined) return `node check ${nodeHealth}`;
+  if (nodeStatus === 'alive' && instance.isStale === true) return 'not confirmed';
+  return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
+}
+
+/** Lists the worst few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */
+export function troublesText<T extends Summarised>(
+  instances: readonly T[],
+  nameOf: (instance: T) => string,
+): string {
+  const ill = instances
+    .filter((one) => troubleOf(one) !== '')
+    .map((one) => ({ rank: troubleRank(one), text: `${nameOf(one)}: ${troubleOf(one)}` }))
+    .toSorted((a, b) => a.rank - b.rank || (a.text < b.text ? -1 : 1))
+    .map(({ text }) => text);
+  const more = ill.length - namedMax;
+  return [...ill.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])].join('; ');
+}
+
+/** Ranks the problem of an instance, from 0 for the worst. Planned absences come after all faults. */
+function troubleRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): number {
+  if (nodeStatus === 'failed') return 0;
+  if (mode !== 'serving') return 4;
+  const statuses = new Set([nodeHealth, ...checks.map(({ status }) => status)]);
+  if (statuses.has('critical')) return 1;
+  return statuses.has('warning') ? 2 : 3;
+}
+
+function hasNoFault(instance: Summarised): boolean {
+  const isTakenOut = instance.mode !== 'serving' && instance.nodeStatus !== 'failed';
+  return isTakenOut || troubleOf(instance) === '';
+}
+
+function levelOf(usable: number, total: number, trouble: string): ServiceLevel {
+  if (usable === 0) return 'down';
+  if (usable < total) return 'degraded';
+  return trouble === '' ? 'passing' : 'warning';
+}
