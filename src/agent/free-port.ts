@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 
-import { tcpHost } from '../system/listen.ts';
+import { tcpHost } from '../system/network/listen.ts';
 
 const attemptsMax = 10;
 

@@ -2,7 +2,7 @@
 
 import { matching, optional } from '../options/option-table.ts';
 import { optionError } from '../node/options/option-values.ts';
-import { shownValue } from '../system/secrets.ts';
+import { shownValue } from '../system/secrets/secrets.ts';
 
 /** The credentials for a server. */
 export interface Login {

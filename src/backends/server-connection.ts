@@ -14,7 +14,7 @@ import type { NodeLogger } from '../node/logger.ts';
 import type { Clock } from '../registry/clock.ts';
 import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
 import { decodeCheckOutputs } from '../wire/check-outputs.ts';
-import { withoutDeadline } from '../system/deadline.ts';
+import { withoutDeadline } from '../system/requests/deadline.ts';
 import type { Backend } from './backend.ts';
 import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';

@@ -14,7 +14,7 @@ import { FailureTexts } from '../utils/failure-texts.ts';
 import type { Random } from '../utils/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/checks/check-result.ts';
-import { answerTimeout } from '../system/answer-timeout.ts';
+import { answerTimeout } from '../system/time/answer-timeout.ts';
 import type { Backend, Sink } from './backend.ts';
 import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';

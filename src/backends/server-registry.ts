@@ -12,7 +12,7 @@ import { serviceParser } from '../registry/options/service-parser.ts';
 import { ServiceRegistry } from '../registry/service-registry.ts';
 import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
-import { withoutDeadline } from '../system/deadline.ts';
+import { withoutDeadline } from '../system/requests/deadline.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { ServerTools } from './server-connection.ts';

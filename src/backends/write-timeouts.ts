@@ -5,7 +5,7 @@
 
 import { Deferred } from '../utils/deferred.ts';
 import type { Clock } from '../registry/clock.ts';
-import { answerTimeout } from '../system/answer-timeout.ts';
+import { answerTimeout } from '../system/time/answer-timeout.ts';
 
 /** How long the server may answer nothing at all before callers stop waiting for it. */
 export const writeTimeoutMs = 2_000;

@@ -21,7 +21,7 @@ import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';
 import type { RunningCheckOptions, TimerFunctions } from './running-check.ts';
 import { checksRunningMax, checkSemaphore } from './semaphore.ts';
-import type { Semaphore } from '../system/semaphore.ts';
+import type { Semaphore } from '../system/tasks/semaphore.ts';
 
 /**
  * Maximum number of quick retries for a check that has never passed. A quick retry does not wait for the check's

@@ -4,7 +4,7 @@
  */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { secretsOfUrl, shownUrl, withoutSecrets } from '../system/secrets.ts';
+import { secretsOfUrl, shownUrl, withoutSecrets } from '../system/secrets/secrets.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Closer } from './closer.ts';

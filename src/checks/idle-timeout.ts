@@ -6,8 +6,8 @@
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { ownCheckHeader } from '../model/checks/check-kinds.ts';
-import { isSaturated } from '../system/heartbeat.ts';
-import type { Workload } from '../system/heartbeat.ts';
+import { isSaturated } from '../system/time/heartbeat.ts';
+import type { Workload } from '../system/time/heartbeat.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { TimerFunctions } from './host-clock.ts';
 

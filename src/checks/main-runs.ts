@@ -1,7 +1,7 @@
 /** Asks the main thread to run checks that are user functions, because a function cannot be sent to another thread. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { untilAborted } from '../system/until-aborted.ts';
+import { untilAborted } from '../system/tasks/until-aborted.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 
 /**

@@ -18,7 +18,7 @@ import type { Bytes } from '../model/messages/message.ts';
 import type { Random } from '../utils/random.ts';
 import { serviceStatus } from '../model/services/service.ts';
 import type { CheckStatus } from '../model/services/service.ts';
-import { descriptorsMax } from '../system/descriptors.ts';
+import { descriptorsMax } from '../system/processes/descriptors.ts';
 import { hasBlockedRemark } from '../model/checks/timeout-remark.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';

@@ -8,16 +8,16 @@ import { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 
 import { errorCode } from '../utils/error-message.ts';
-import { killGroup, ownGroup } from '../system/process-group.ts';
-import { scriptFault } from '../system/script-fault.ts';
+import { killGroup, ownGroup } from '../system/processes/process-group.ts';
+import { scriptFault } from '../system/processes/script-fault.ts';
 import {
   secretsOfCommand,
   secretsOfEnvironment,
   shownAddress,
   withoutSecrets,
-} from '../system/secrets.ts';
+} from '../system/secrets/secrets.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { within } from '../system/within.ts';
+import { within } from '../system/time/within.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Tail } from './clipped.ts';
 import { critical } from './outcome.ts';

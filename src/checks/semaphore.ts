@@ -1,6 +1,6 @@
 /** Limits how many checks start at the same time. Further checks wait in order of arrival. */
 
-import { Semaphore } from '../system/semaphore.ts';
+import { Semaphore } from '../system/tasks/semaphore.ts';
 
 /** Maximum number of checks that start at the same time. Network, script and function checks each have this limit. */
 export const checksRunningMax = 32;

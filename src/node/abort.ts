@@ -1,7 +1,7 @@
 /** Checks and follows the `signal` option of the calls that wait. */
 
 import { optionError } from '../options/option-error.ts';
-import { untilAborted } from '../system/until-aborted.ts';
+import { untilAborted } from '../system/tasks/until-aborted.ts';
 
 /** The options of calls that wait for something. */
 export interface WaitOptions {

@@ -2,7 +2,7 @@
 
 import { backOffMs } from '../utils/back-off.ts';
 import { optionError } from '../options/option-error.ts';
-import { withoutDeadline } from '../system/deadline.ts';
+import { withoutDeadline } from '../system/requests/deadline.ts';
 import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 

@@ -3,8 +3,8 @@
 import { constants } from 'node:os';
 
 import { optionError } from '../options/option-error.ts';
-import { ownMark } from '../system/signals.ts';
-import type { StopSignal } from '../system/signals.ts';
+import { ownMark } from '../system/processes/signals.ts';
+import type { StopSignal } from '../system/processes/signals.ts';
 import type { FolkmootNode } from './api.ts';
 import { internalsOf } from './internals.ts';
 

@@ -8,7 +8,7 @@ import { localNodeMachine } from '../machines/local-machine.ts';
 import type { LocalNodeEvent, LocalNodeState } from '../machines/local-machine.ts';
 import { Deferred } from '../utils/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
-import { currentAndChanges } from '../system/current-value.ts';
+import { currentAndChanges } from '../system/tasks/current-value.ts';
 
 export class Lifecycle {
   readonly #actor = createActor(localNodeMachine);

@@ -1,8 +1,8 @@
 /** The registry's clock on the main thread. Tests can replace the clock to control the time. */
 
 import { timerDelay } from '../utils/timer.ts';
-import { withoutDeadline } from '../system/deadline.ts';
-import { processNow } from '../system/process-now.ts';
+import { withoutDeadline } from '../system/requests/deadline.ts';
+import { processNow } from '../system/time/process-now.ts';
 
 export interface Clock {
   /** Monotonic time in Unix milliseconds. The node's journal uses the same clock. */

@@ -1,7 +1,7 @@
 /** A service that is registered in both registries of a dual registry. */
 
 import type { ServiceMode } from '../model/services/service.ts';
-import { within } from '../system/within.ts';
+import { within } from '../system/time/within.ts';
 import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
 import { comeBackWhen } from './own-services/come-back.ts';
 import type { IsWell } from './own-services/come-back.ts';

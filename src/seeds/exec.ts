@@ -3,8 +3,12 @@
 import { spawn } from 'node:child_process';
 
 import { errorCode } from '../utils/error-message.ts';
-import { killGroup, ownGroup } from '../system/process-group.ts';
-import { secretsOfCommand, secretsOfEnvironment, withoutSecrets } from '../system/secrets.ts';
+import { killGroup, ownGroup } from '../system/processes/process-group.ts';
+import {
+  secretsOfCommand,
+  secretsOfEnvironment,
+  withoutSecrets,
+} from '../system/secrets/secrets.ts';
 
 /** Maximum size of the command's output. The limit leaves room for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 
 import { formatAddress } from '../model/addresses/address.ts';
 import { errorCode, errorMessage } from '../utils/error-message.ts';
-import { loadTextFile } from '../system/read-text.ts';
-import type { RetryAfter } from '../system/retry-after.ts';
-import { withoutSecrets } from '../system/secrets.ts';
+import { loadTextFile } from '../system/files/read-text.ts';
+import type { RetryAfter } from '../system/requests/retry-after.ts';
+import { withoutSecrets } from '../system/secrets/secrets.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
 /** Maximum number of pods in one page. Pages are kept small, because parsing a page blocks the main thread. */

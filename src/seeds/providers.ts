@@ -2,7 +2,7 @@
 
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../options/known-options.ts';
-import { shownAddress } from '../system/secrets.ts';
+import { shownAddress } from '../system/secrets/secrets.ts';
 import { runForSeeds } from './exec.ts';
 import { kubernetesSource } from './kubernetes.ts';
 import type { Mdns } from './mdns/mdns.ts';

@@ -6,7 +6,7 @@
  * (docs/internals/adr/0004-drain-before-judge.md).
  */
 
-import { inNextTurn } from '../system/next-turn.ts';
+import { inNextTurn } from '../system/tasks/next-turn.ts';
 
 /** Maximum number of event loop ticks that the alarm spends waiting for the sockets to be drained. */
 export const drainTicksMax = 256;

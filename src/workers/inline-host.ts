@@ -4,8 +4,8 @@
  * worker threads are not available.
  */
 
-import { withoutDeadline } from '../system/deadline.ts';
-import { inNextTurn } from '../system/next-turn.ts';
+import { withoutDeadline } from '../system/requests/deadline.ts';
+import { inNextTurn } from '../system/tasks/next-turn.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';

@@ -4,7 +4,7 @@
  * registrar is loaded on first use, because a node without services does not need it.
  */
 
-import { inNextTurn } from '../system/next-turn.ts';
+import { inNextTurn } from '../system/tasks/next-turn.ts';
 import type {
   CheckRunResult,
   RegistrarReply,
@@ -18,7 +18,7 @@ import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './channel/registry-outbox.ts';
 import { lacksPreloads } from './thread-flags.ts';
-import { within } from '../system/within.ts';
+import { within } from '../system/time/within.ts';
 
 export interface RegistrarHostOptions {
   /** Passes a command to the engine. The result is later passed to {@link RegistrarHost.answered}. */

@@ -21,7 +21,7 @@ import { threadCode } from './thread-code.ts';
 import { createPool } from './thread-pool.ts';
 import type { ThreadPool } from './thread-pool.ts';
 import type { Transport } from './network/transport.ts';
-import { within } from '../system/within.ts';
+import { within } from '../system/time/within.ts';
 
 /** Maximum time for the thread to close its sockets. After that, the thread is terminated. */
 export const closeTimeoutMs = 2_000;

@@ -14,7 +14,7 @@ import {
 import type { Observable } from 'rxjs';
 
 import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
-import { withoutLogin } from '../../system/secrets.ts';
+import { withoutLogin } from '../../system/secrets/secrets.ts';
 import type { CommandContext } from './command-context.ts';
 import { compareText } from './compare-view.ts';
 import {

@@ -6,7 +6,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Both } from '../../backends/mirror/follow-differences.ts';
 import type { Side } from '../../backends/mirror/side.ts';
-import { withoutLogin } from '../../system/secrets.ts';
+import { withoutLogin } from '../../system/secrets/secrets.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFlag, repeated } from './flags.ts';
 import { printable } from './printable.ts';

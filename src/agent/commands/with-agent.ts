@@ -6,7 +6,7 @@ import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';
-import { untilAborted } from '../../system/until-aborted.ts';
+import { untilAborted } from '../../system/tasks/until-aborted.ts';
 import type { CommandContext } from './command-context.ts';
 import { fail } from './subcommand.ts';
 

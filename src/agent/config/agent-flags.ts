@@ -1,6 +1,6 @@
 /** Turns the flags of `folkmoot agent` and `folkmoot validate` into configuration. */
 
-import { shownAddress } from '../../system/secrets.ts';
+import { shownAddress } from '../../system/secrets/secrets.ts';
 import { isHelpFlag, readFlags } from '../read-flags.ts';
 import { configError } from './config-error.ts';
 import { describeKey } from './config-key.ts';

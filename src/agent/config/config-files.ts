@@ -4,8 +4,8 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { errorCode, errorMessage } from '../../utils/error-message.ts';
-import { isEmptyJson } from '../../system/parse-json.ts';
-import { loadTextFile } from '../../system/read-text.ts';
+import { isEmptyJson } from '../../system/files/parse-json.ts';
+import { loadTextFile } from '../../system/files/read-text.ts';
 import { configError } from './config-error.ts';
 import type { Warn } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';

@@ -5,7 +5,7 @@ import type { FileHandle } from 'node:fs/promises';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { lockFile } from '../../system/lock-file.ts';
+import { lockFile } from '../../system/files/lock-file.ts';
 import { configError } from '../config/config-error.ts';
 
 /**

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import { internalsOf } from '../../node/internals.ts';
-import { raceLasting } from '../../system/until-aborted.ts';
+import { raceLasting } from '../../system/tasks/until-aborted.ts';
 import type { AgentHost } from '../agent-host.ts';
 import { printable } from '../commands/printable.ts';
 import type { Agent } from './agent.ts';

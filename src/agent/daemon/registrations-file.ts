@@ -19,8 +19,8 @@ import { dirname } from 'node:path';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { readBytes, readTextFile, TextFault } from '../../system/read-text.ts';
-import { replaceFile } from '../../system/replace-file.ts';
+import { readBytes, readTextFile, TextFault } from '../../system/files/read-text.ts';
+import { replaceFile } from '../../system/files/replace-file.ts';
 import { configError } from '../config/config-error.ts';
 import type { StatePlace } from '../config/resolve-registry.ts';
 import type { StoredService } from './stored-services.ts';

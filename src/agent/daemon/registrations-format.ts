@@ -9,8 +9,8 @@ import { errorMessage } from '../../utils/error-message.ts';
 import { isObject } from '../../utils/is-object.ts';
 import { checkStatuses } from '../../registry/options/check-options.ts';
 import { isText } from '../../registry/options/service-values.ts';
-import { parseJson } from '../../system/parse-json.ts';
-import { TextFault } from '../../system/read-text.ts';
+import { parseJson } from '../../system/files/parse-json.ts';
+import { TextFault } from '../../system/files/read-text.ts';
 import type { StoredService } from './stored-services.ts';
 
 /** A marker that distinguishes the registrations file from other JSON files. */

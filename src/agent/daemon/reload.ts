@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../utils/error-message.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { withoutConsulTags } from '../../node/options/consul-option.ts';
-import { processNow } from '../../system/process-now.ts';
+import { processNow } from '../../system/time/process-now.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';

@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 
 const lazyWriteMs = 1_000;
 

@@ -3,7 +3,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import type { EventFilter } from '../../ports/rpc/event-filter.ts';
 import { parseEventFilters } from '../../ports/rpc/event-filter.ts';
-import { secretsOfScript, withoutSecrets } from '../../system/secrets.ts';
+import { secretsOfScript, withoutSecrets } from '../../system/secrets/secrets.ts';
 
 export interface HandlerScript {
   readonly filter: EventFilter;

@@ -6,7 +6,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import { metricLimits, metricTimes } from './metric-limits.ts';
 
 export interface MetricAddress {

@@ -9,7 +9,7 @@
  */
 
 import { FolkmootError } from '../../model/error.ts';
-import { answerTimeout } from '../../system/answer-timeout.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
 import { cancellation } from './etcd-client.ts';
 import type { EtcdClient, WatchAnswer, WatchEvent } from './etcd-client.ts';
 import type { Range } from './etcd-keys.ts';

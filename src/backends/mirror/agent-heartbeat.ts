@@ -14,7 +14,7 @@ import {
 
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
-import { answerTimeout } from '../../system/answer-timeout.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
 
 const beatMs = 1_000;
 const silenceMsMax = 5_000;

@@ -10,7 +10,7 @@ import { privateAddress } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
-import { withoutLogin } from '../../system/secrets.ts';
+import { withoutLogin } from '../../system/secrets/secrets.ts';
 import { ZkClient } from './zk-client.ts';
 import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';

@@ -9,7 +9,7 @@ import type { Login } from '../access-options.ts';
 import type { RequestListener } from '../backend.ts';
 import type { CredentialSource } from '../credentials.ts';
 import { firstAnswer } from '../first-answer.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import { ZkConnection } from './zk-connection.ts';
 import type { ZkSession } from './zk-connection.ts';
 

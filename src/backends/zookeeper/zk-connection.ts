@@ -4,7 +4,7 @@ import { connect as connectTcp } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
-import { answerTimeout } from '../../system/answer-timeout.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
 import type { Login } from '../access-options.ts';
 import { requestTimeoutMsOf } from '../server-options.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';

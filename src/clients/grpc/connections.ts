@@ -8,7 +8,7 @@ import type { ChannelOptions } from '@grpc/grpc-js';
 
 import { shuffle } from '../../utils/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
 
 const { CONNECTING, IDLE, READY, TRANSIENT_FAILURE } = connectivityState;
 

@@ -3,7 +3,7 @@
 import { InterceptingCall } from '@grpc/grpc-js';
 import type { InterceptorOptions, NextCall } from '@grpc/grpc-js';
 
-import { timeLeftMs } from '../../system/deadline.ts';
+import { timeLeftMs } from '../../system/requests/deadline.ts';
 
 /**
  * Applies the deadline from `withDeadline` to a gRPC client's calls. Pass this function in the client's `interceptors`

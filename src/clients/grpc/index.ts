@@ -5,11 +5,11 @@ export {
   withDeadline,
   withDeadlineOf,
   withoutDeadline,
-} from '../../system/deadline.ts';
+} from '../../system/requests/deadline.ts';
 export { deadlineInterceptor } from './deadline-interceptor.ts';
 export { folkmootResolver, registerResolver } from './resolver.ts';
 
-export type { ServedRequest } from '../../system/deadline.ts';
+export type { ServedRequest } from '../../system/requests/deadline.ts';
 export type {
   FailurePercentageEjection,
   LatencyEjection,

@@ -8,8 +8,12 @@ import { unreachableError } from '../liveness/silence-watch.ts';
 import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { beginOperation, runIn } from '../../system/operations.ts';
-import type { ObservedOperation, OperationInfo, Outcome } from '../../system/operations.ts';
+import { beginOperation, runIn } from '../../system/requests/operations.ts';
+import type {
+  ObservedOperation,
+  OperationInfo,
+  Outcome,
+} from '../../system/requests/operations.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { endAsUnavailable, onMessageSent } from './grpc-internals.ts';
 import type { Call, CallListener, CreateCall } from './grpc-internals.ts';

@@ -5,13 +5,13 @@ export {
   withDeadline,
   withDeadlineOf,
   withoutDeadline,
-} from '../../system/deadline.ts';
+} from '../../system/requests/deadline.ts';
 export { hedgedGet } from './hedged-get.ts';
 export { RegistryAgent } from './registry-agent.ts';
 export { RegistryHttpsAgent } from './registry-https-agent.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
-export type { ServedRequest } from '../../system/deadline.ts';
+export type { ServedRequest } from '../../system/requests/deadline.ts';
 export type { HedgingOptions } from '../routing/hedging.ts';
 export type {
   FailurePercentageEjection,

@@ -8,7 +8,7 @@ import { Departures } from '../liveness/departures.ts';
 import { Router } from '../routing/router.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { currentDeadline, deadlineHeader } from '../../system/deadline.ts';
+import { currentDeadline, deadlineHeader } from '../../system/requests/deadline.ts';
 import type { AgentSetup } from './agent-setup.ts';
 import type { ChosenOptions } from './chosen-instance.ts';
 import { addToNodeAgent } from './node-internals.ts';

@@ -5,7 +5,7 @@
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { GossipAddresses } from '../../registry/gossip-addresses.ts';
-import { probeMachine } from '../../system/machine-probe.ts';
+import { probeMachine } from '../../system/network/machine-probe.ts';
 import type { Address } from '../../model/addresses/address.ts';
 
 /** A machine is gone after this many probes in a row without an answer. One lost packet must not cut a connection. */

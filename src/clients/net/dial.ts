@@ -1,6 +1,6 @@
 /** Decides which instances a socket tries, and when it gives one up. */
 
-import { nextTick } from '../../system/next-turn.ts';
+import { nextTick } from '../../system/tasks/next-turn.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { Upstream, FailedAttempt } from '../routing/upstream.ts';

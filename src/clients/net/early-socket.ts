@@ -1,6 +1,6 @@
 /** The socket that `connect` returns. */
 
-import { nextTick } from '../../system/next-turn.ts';
+import { nextTick } from '../../system/tasks/next-turn.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import type { FailedAttempt } from '../routing/upstream.ts';
 import type { Route } from './dial.ts';

@@ -1,6 +1,6 @@
 /** Describes an HTTP request, so that tracers can record it. Uses the attribute names of OpenTelemetry. */
 
-import type { OperationInfo, Outcome } from '../../system/operations.ts';
+import type { OperationInfo, Outcome } from '../../system/requests/operations.ts';
 import type { ServiceHost } from './service-host.ts';
 
 /** Minimum HTTP status code that marks the traced operation as failed. */

@@ -5,12 +5,12 @@ export {
   withDeadline,
   withDeadlineOf,
   withoutDeadline,
-} from '../../system/deadline.ts';
+} from '../../system/requests/deadline.ts';
 export { registryDispatcher } from './registry-dispatcher.ts';
 export { registryInterceptor } from './registry-interceptor.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
-export type { ServedRequest } from '../../system/deadline.ts';
+export type { ServedRequest } from '../../system/requests/deadline.ts';
 export type { HedgingOptions } from '../routing/hedging.ts';
 export type {
   FailurePercentageEjection,

@@ -6,8 +6,8 @@ import type { Dispatcher } from 'undici';
 
 import { addressOf } from '../routing/address-of.ts';
 import type { Upstream } from '../routing/upstream.ts';
-import { deadlineHeader } from '../../system/deadline.ts';
-import type { Deadline } from '../../system/deadline.ts';
+import { deadlineHeader } from '../../system/requests/deadline.ts';
+import type { Deadline } from '../../system/requests/deadline.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { headerOf, withHeader, withHost } from './request-headers.ts';
 import type { ResolvedServiceOptions } from './service-options.ts';

@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 
 import type { NodeStats } from '../../index.ts';
 import type { Shortages } from '../../node/observing/shortages.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import type { Finding } from './examination.ts';
 
 /** The free space below which a disk counts as full. */

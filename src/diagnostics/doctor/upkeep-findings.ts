@@ -2,8 +2,8 @@
 
 import { release } from '../../model/release.ts';
 import type { LastReload } from '../../node/internals.ts';
-import { expiryTexts } from '../../system/certificate-expiry.ts';
-import type { ServedCertificates } from '../../system/certificate-expiry.ts';
+import { expiryTexts } from '../../system/network/certificate-expiry.ts';
+import type { ServedCertificates } from '../../system/network/certificate-expiry.ts';
 import type { Finding } from './examination.ts';
 
 export const releaseFinding: Finding = {

@@ -3,9 +3,9 @@
 import { map } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { observed } from '../../system/operations.ts';
-import type { OperationInfo } from '../../system/operations.ts';
-import { hasCome } from '../../system/process-now.ts';
+import { observed } from '../../system/requests/operations.ts';
+import type { OperationInfo } from '../../system/requests/operations.ts';
+import { hasCome } from '../../system/time/process-now.ts';
 import type { ReceivedQuery } from '../../core/output.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';

@@ -1,7 +1,7 @@
 /** Sends queries to the cluster, and collects their answers. */
 
-import { observed } from '../../system/operations.ts';
-import type { OperationInfo } from '../../system/operations.ts';
+import { observed } from '../../system/requests/operations.ts';
+import type { OperationInfo } from '../../system/requests/operations.ts';
 import type { CommandListener } from '../../workers/runtime.ts';
 import type { QueryDefinition } from './definitions.ts';
 import { nameOf } from './definitions.ts';

@@ -1,6 +1,6 @@
 /** The result of `node.why(name)`: the reasons for a member's status, both as data and as text. */
 
-import { processNow } from '../../system/process-now.ts';
+import { processNow } from '../../system/time/process-now.ts';
 import { reasonsFor } from '../../journal/explanation.ts';
 import type { Reasons, Step } from '../../journal/explanation.ts';
 import { explanationText } from '../../journal/explanation-text.ts';

@@ -6,7 +6,7 @@ import { boolean, duration, integer, readOptions } from '../../options/option-ta
 import type { OptionTable } from '../../options/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
-import { shownAddress, shownValue } from '../../system/secrets.ts';
+import { shownAddress, shownValue } from '../../system/secrets/secrets.ts';
 import {
   hasUsableHost,
   hostOf,

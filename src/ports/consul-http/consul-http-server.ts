@@ -7,9 +7,9 @@ import type { AddressInfo, Socket } from 'node:net';
 
 import type { Address } from '../../model/addresses/address.ts';
 import { optionError } from '../../node/options/option-values.ts';
-import { isAmongLast } from '../../system/descriptors.ts';
-import type { Lack } from '../../system/descriptors.ts';
-import { listen, onBothVersions } from '../../system/listen.ts';
+import { isAmongLast } from '../../system/processes/descriptors.ts';
+import type { Lack } from '../../system/processes/descriptors.ts';
+import { listen, onBothVersions } from '../../system/network/listen.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { resolveServerTls } from './server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from './server-tls.ts';

@@ -5,7 +5,7 @@
 
 import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { SlicedQueue } from '../../system/sliced-queue.ts';
+import { SlicedQueue } from '../../system/tasks/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
 import type { ShapeContext } from './shapes.ts';
 

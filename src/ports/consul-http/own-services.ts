@@ -7,8 +7,8 @@ import type { CheckOutput } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
-import { processNow } from '../../system/process-now.ts';
-import { within } from '../../system/within.ts';
+import { processNow } from '../../system/time/process-now.ts';
+import { within } from '../../system/time/within.ts';
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 

@@ -3,9 +3,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { Deferred } from '../../utils/deferred.ts';
-import { inNextTurn } from '../../system/next-turn.ts';
-import { SlicedQueue } from '../../system/sliced-queue.ts';
-import type { SlicedJob } from '../../system/sliced-queue.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
+import { SlicedQueue } from '../../system/tasks/sliced-queue.ts';
+import type { SlicedJob } from '../../system/tasks/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';

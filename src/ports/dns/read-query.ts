@@ -1,6 +1,6 @@
 import type { OptAnswer } from 'dns-packet';
 
-import { decodeDns, dnsHeaderBytes } from '../../system/decode-dns.ts';
+import { decodeDns, dnsHeaderBytes } from '../../system/network/decode-dns.ts';
 import { queryBytesMax, queryRecordsMax } from './dns-limits.ts';
 import type { DnsQuery } from './message.ts';
 

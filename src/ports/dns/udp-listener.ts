@@ -13,7 +13,7 @@ import { networkInterfaces } from 'node:os';
 import type { Address } from '../../model/addresses/address.ts';
 import { warnOfUsage } from '../../options/usage-warning.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
-import { listen } from '../../system/listen.ts';
+import { listen } from '../../system/network/listen.ts';
 
 /** Maximum number of addresses that get a socket of their own. The wildcard socket serves the others. */
 export const addressSocketsMax = 256;

@@ -14,7 +14,7 @@ import { decodeObservation } from '../rpc/observation.ts';
 import type { Observation, ObserverCursor } from '../rpc/observation.ts';
 import { rpcErrors } from '../rpc/protocol.ts';
 import type { ExtensionName } from '../rpc/server/extensions.ts';
-import { processNow } from '../../system/process-now.ts';
+import { processNow } from '../../system/time/process-now.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** Maximum time that a new observer waits for a member that is not ready yet. */

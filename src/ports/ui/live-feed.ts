@@ -5,7 +5,7 @@ import type { ServerResponse } from 'node:http';
 import { auditTime, interval, merge, Subscription, tap } from 'rxjs';
 
 import { internalsOf } from '../../node/internals.ts';
-import { Pacer } from '../../system/pacer.ts';
+import { Pacer } from '../../system/tasks/pacer.ts';
 import { LivePage } from './live-page.ts';
 import { Picture } from './picture.ts';
 import type { PictureSources } from './picture.ts';

@@ -24,7 +24,7 @@ import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 import type { CheckStatus } from '../../model/services/service.ts';
 import { timerMsMax } from '../../utils/timer.ts';
 import { parseInteger } from '../../options/parse-option.ts';
-import { shownValue } from '../../system/secrets.ts';
+import { shownValue } from '../../system/secrets/secrets.ts';
 import { limits } from '../../wire/limits.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput, CheckOptions } from './check-input.ts';

@@ -22,7 +22,7 @@ import type { CheckKind, checkKinds } from '../../model/checks/check-kinds.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { isObject } from '../../utils/is-object.ts';
 import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
-import { shownValue } from '../../system/secrets.ts';
+import { shownValue } from '../../system/secrets/secrets.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
 import { isText, nonEmptyText, parseTexts } from './service-values.ts';

@@ -8,7 +8,7 @@ import type { OptionNaming } from '../../options/option-name.ts';
 import { checked } from '../../options/option-table.ts';
 import type { Parse } from '../../options/option-table.ts';
 import { isServiceName, serviceNameLengthMax } from '../../model/services/service.ts';
-import { shownValue } from '../../system/secrets.ts';
+import { shownValue } from '../../system/secrets/secrets.ts';
 
 /** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */
 export const zoneBytesMax = 63;

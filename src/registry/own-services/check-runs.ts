@@ -5,7 +5,7 @@ import { afterIdleTimeout, overloadMsMax } from '../../checks/idle-timeout.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import { judgeCall } from '../../model/checks/check-result.ts';
 import type { CheckJudgement } from '../../model/checks/check-result.ts';
-import { workload } from '../../system/heartbeat.ts';
+import { workload } from '../../system/time/heartbeat.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 
 /** Maximum length of a check function's output, in characters. A longer output is truncated. */

@@ -1,7 +1,7 @@
 /** Runs at most one job for each partition, a limited number at a time. Retries failed jobs, and aborts obsolete ones. */
 
 import { backOffMs } from '../../utils/back-off.ts';
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
 import type { Clock } from '../clock.ts';
 
 export type Job = 'acquire' | 'sync' | 'hand-over' | 'release';

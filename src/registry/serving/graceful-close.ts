@@ -1,6 +1,6 @@
 /** Closes a server after all its services have drained, so that no request is lost. */
 
-import { nextTick } from '../../system/next-turn.ts';
+import { nextTick } from '../../system/tasks/next-turn.ts';
 import { steadyNow } from '../../system/built-ins/modules.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { PortSearch } from './port-search.ts';

@@ -6,7 +6,7 @@ import {
   encodeHealthResponse,
 } from '../../checks/grpc-health.ts';
 import type { ServingStatus } from '../../checks/grpc-health.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import { servicesOf } from './grpc-internals.ts';
 import type { GrpcStatus } from './grpc-status.ts';
 import { ownCheckHeader } from './health.ts';

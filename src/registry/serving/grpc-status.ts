@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { steadyNow } from '../../system/built-ins/modules.ts';
 import { checkDefaults } from '../../options/machine-defaults.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService } from './served-service.ts';
 

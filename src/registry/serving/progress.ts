@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http2';
 import type { Server } from 'node:net';
 
-import { thisThread } from '../../system/heartbeat.ts';
+import { thisThread } from '../../system/time/heartbeat.ts';
 import { handlerOf } from './grpc-internals.ts';
 import type { Handler } from './grpc-internals.ts';
 import { protocolOf, requestEvents } from './traffic.ts';

@@ -2,7 +2,7 @@
 
 import type { Packet } from 'dns-packet';
 
-import { decodeDns } from '../../system/decode-dns.ts';
+import { decodeDns } from '../../system/network/decode-dns.ts';
 
 /** Maximum size of an mDNS message, according to RFC 6762. */
 export const mdnsMessageBytesMax = 9_000;

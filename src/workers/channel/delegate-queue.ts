@@ -3,9 +3,9 @@
  * gets a slice of each turn of the event loop, so that a backlog cannot freeze the process.
  */
 
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
-import { hasCome, processNow } from '../../system/process-now.ts';
+import { hasCome, processNow } from '../../system/time/process-now.ts';
 
 /** The slice is long, because a busy event loop has few turns before the questions expire. */
 const sliceMs = 1_000;

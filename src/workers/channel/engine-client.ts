@@ -3,12 +3,12 @@
  * queues the engine's outputs for delivery. It also runs the health checks of that main thread's services.
  */
 
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
 import type { Command } from '../../core/input.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
 import type { OwnerDelta } from '../../model/messages/catalogue-message.ts';
 import type { Fact } from '../../model/members/fact.ts';
-import { processNow } from '../../system/process-now.ts';
+import { processNow } from '../../system/time/process-now.ts';
 import type { DriverListener, SessionDriver } from '../driver.ts';
 import { Outbox } from './outbox.ts';
 import type { Batch, EngineMessage, ToEngine, ToHost } from './port-protocol.ts';

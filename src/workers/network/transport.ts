@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../model/addresses/address.ts';
-import type { Lack } from '../../system/descriptors.ts';
+import type { Lack } from '../../system/processes/descriptors.ts';
 
 /** Why a connection failed. */
 export interface ConnectionFailure {

@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket as TcpSocket } from 'node:net';
 
-import { lackFor } from '../../system/descriptors.ts';
+import { lackFor } from '../../system/processes/descriptors.ts';
 import { unmapIp } from '../../model/addresses/address.ts';
 import type { Address } from '../../model/addresses/address.ts';
-import { hasDualStackUdp } from '../../system/listen.ts';
+import { hasDualStackUdp } from '../../system/network/listen.ts';
 import { bindError, systemCode } from './bind-error.ts';
 import { TcpConnection, peerOf, socketIp } from './tcp-connection.ts';
 import { transportCounters } from './transport.ts';

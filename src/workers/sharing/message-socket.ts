@@ -5,7 +5,7 @@ import { lstatSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
-import { inNextTurn } from '../../system/next-turn.ts';
+import { inNextTurn } from '../../system/tasks/next-turn.ts';
 import { optionError } from '../../options/option-error.ts';
 import { PortCodec } from '../channel/port-codec.ts';
 

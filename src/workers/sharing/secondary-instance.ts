@@ -3,8 +3,8 @@
 import type { Socket } from 'node:net';
 
 import { FolkmootError } from '../../model/error.ts';
-import { Heartbeat, workload } from '../../system/heartbeat.ts';
-import type { Workload } from '../../system/heartbeat.ts';
+import { Heartbeat, workload } from '../../system/time/heartbeat.ts';
+import type { Workload } from '../../system/time/heartbeat.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
 import type { ToEngine } from '../channel/port-protocol.ts';

@@ -2,7 +2,7 @@
 
 import type { Command } from '../../core/input.ts';
 import { errorMessage } from '../../utils/error-message.ts';
-import { within } from '../../system/within.ts';
+import { within } from '../../system/time/within.ts';
 import { codec } from '../../wire/codec.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 
 import { LogFile, FileTaken } from '../../../src/snapshot/log-file.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
-import { lockFile } from '../../../src/system/lock-file.ts';
+import { lockFile } from '../../../src/system/files/lock-file.ts';
 import { Crew } from '../../support/processes/crew.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { findProgram } from '../../support/machine/programs.ts';

@@ -3,7 +3,7 @@
 import { firstValueFrom, map, skip } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { timeLeftMs, withDeadline } from '../../../src/system/deadline.ts';
+import { timeLeftMs, withDeadline } from '../../../src/system/requests/deadline.ts';
 import { FakeServer } from './fake-backend.ts';
 import { openOn } from './mirror/side-by-side.ts';
 

@@ -2,7 +2,7 @@
 
 import { afterEach } from 'vitest';
 
-import { processNow } from '../../../src/system/process-now.ts';
+import { processNow } from '../../../src/system/time/process-now.ts';
 import type { Output } from '../../../src/core/output.ts';
 import type { Address } from '../../../src/model/addresses/address.ts';
 import type { Ping } from '../../../src/model/messages/message.ts';

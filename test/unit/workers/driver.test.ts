@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { processNow } from '../../../src/system/process-now.ts';
+import { processNow } from '../../../src/system/time/process-now.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';

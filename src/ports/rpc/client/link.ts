@@ -1,7 +1,7 @@
 /** Holds the current connection of a client, and replaces that connection when it is lost. */
 
 import { FolkmootError } from '../../../model/error.ts';
-import { withoutDeadline } from '../../../system/deadline.ts';
+import { withoutDeadline } from '../../../system/requests/deadline.ts';
 import { connectionError } from './dial.ts';
 import { RpcConnection } from './rpc-connection.ts';
 import type { ResolvedRpcOptions } from './rpc-options.ts';

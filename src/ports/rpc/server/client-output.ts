@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 
-import { nextTick } from '../../../system/next-turn.ts';
+import { nextTick } from '../../../system/tasks/next-turn.ts';
 
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';

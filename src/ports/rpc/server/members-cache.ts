@@ -1,7 +1,7 @@
 /** Encodes the responses to `members` and `members-filtered`, and caches the list of all members. */
 
 import type { Member } from '../../../model/members/member.ts';
-import { SlicedQueue } from '../../../system/sliced-queue.ts';
+import { SlicedQueue } from '../../../system/tasks/sliced-queue.ts';
 import type { RpcBackend } from '../backend.ts';
 import { cachedMember } from '../encoded-members.ts';
 import { encodeValues } from '../messages.ts';

@@ -3,8 +3,8 @@
 import { createServer, isIP } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
-import { lackFor } from '../../../system/descriptors.ts';
-import { listen as listenAs, onBothVersions } from '../../../system/listen.ts';
+import { lackFor } from '../../../system/processes/descriptors.ts';
+import { listen as listenAs, onBothVersions } from '../../../system/network/listen.ts';
 import { formatAddress, isLoopback } from '../../../model/addresses/address.ts';
 import type { Address } from '../../../model/addresses/address.ts';
 import { FolkmootError } from '../../../model/error.ts';

@@ -7,8 +7,8 @@
 import type { Observable } from 'rxjs';
 
 import { isBytes } from '../../../utils/realms.ts';
-import { processNow } from '../../../system/process-now.ts';
-import { isSameSecret } from '../../../system/same-secret.ts';
+import { processNow } from '../../../system/time/process-now.ts';
+import { isSameSecret } from '../../../system/secrets/same-secret.ts';
 import type { Uint64 } from '../../../model/messages/message.ts';
 import type { ValueShape } from '../../../wire/shape.ts';
 import type { RpcBackend } from '../backend.ts';

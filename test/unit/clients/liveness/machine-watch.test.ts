@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { MachineWatch } from '../../../../src/clients/liveness/machine-watch.ts';
-import { probeMachine } from '../../../../src/system/machine-probe.ts';
+import { probeMachine } from '../../../../src/system/network/machine-probe.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { freePort } from '../../../support/machine/ports.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { CheckFunction } from '../../../../src/registry/options/check-options.ts';
 import { CheckRuns } from '../../../../src/registry/own-services/check-runs.ts';
-import { thisThread } from '../../../../src/system/heartbeat.ts';
+import { thisThread } from '../../../../src/system/time/heartbeat.ts';
 
 const asked = { run: 7, id: 'log', check: 'function', timeoutMs: 1_000 };
 

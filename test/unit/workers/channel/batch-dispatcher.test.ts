@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { builtIns } from '../../../../src/system/built-ins/modules.ts';
-import { processNow } from '../../../../src/system/process-now.ts';
+import { processNow } from '../../../../src/system/time/process-now.ts';
 import { BatchDispatcher } from '../../../../src/workers/channel/batch-dispatcher.ts';
 
 /** A delegate with a timeout of 5 s, which blocks for `costMs` of virtual time in each call. */

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { pacedItemsPerMs, Pacer, promptItemsMax } from '../../../src/system/pacer.ts';
+import { pacedItemsPerMs, Pacer, promptItemsMax } from '../../../../src/system/tasks/pacer.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.restoreAllMocks().useRealTimers());

@@ -2,7 +2,7 @@
 
 import stripJsonComments from 'strip-json-comments';
 
-import { errorMessage } from '../utils/error-message.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { TextFault } from './read-text.ts';
 
 /**

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 
 import { afterAll, expect, it } from 'vitest';
 
-import { scriptFault } from '../../../src/system/script-fault.ts';
-import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { scriptFault } from '../../../../src/system/processes/script-fault.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 const folder = folderUntil(afterAll);
 const path = join(folder, 'joined.sh');

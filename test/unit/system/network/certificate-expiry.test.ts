@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
-import { expiryTexts } from '../../../src/system/certificate-expiry.ts';
-import { certificates } from '../../support/tls/certificates.ts';
+import { expiryTexts } from '../../../../src/system/network/certificate-expiry.ts';
+import { certificates } from '../../../support/tls/certificates.ts';
 
 const { ca, server, expired } = certificates;
 const end = '2024-02-01T00:00:00Z';

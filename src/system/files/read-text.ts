@@ -56,7 +56,8 @@ export async function loadBytes(path: string, bytesMax: number): Promise<Buffer>
       throw new TextFault(`it has more than the ${bytesMax} bytes that are read`);
     chunks.push(chunk);
   }
-  if (total === 0 && stats.isFIFO()) throw new TextFault('it is a pipe, and nothing was written to it');
+  if (total === 0 && stats.isFIFO())
+    throw new TextFault('it is a pipe, and nothing was written to it');
   return Buffer.concat(chunks);
 }
 

@@ -10,9 +10,9 @@ import { createSocket } from 'node:dgram';
 import { EventEmitter } from 'node:events';
 import { connect } from 'node:net';
 
-import { formatAddress } from '../model/addresses/address.ts';
-import type { Address } from '../model/addresses/address.ts';
-import { errorCode } from '../utils/error-message.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { errorCode } from '../../utils/error-message.ts';
 
 /** With these errors, this process or its machine lacks the resources to send a probe. */
 const unsentCodes = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'EADDRNOTAVAIL']);

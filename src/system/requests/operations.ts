@@ -5,7 +5,7 @@
 
 import { channel } from 'node:diagnostics_channel';
 
-import { isError } from '../utils/realms.ts';
+import { isError } from '../../utils/realms.ts';
 
 export const operationChannel = 'folkmoot.operation';
 

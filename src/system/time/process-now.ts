@@ -1,4 +1,4 @@
-import { builtIns, steadyNow } from './built-ins/modules.ts';
+import { builtIns, steadyNow } from '../built-ins/modules.ts';
 
 /**
  * A monotonic clock, in Unix milliseconds: the start time of the process plus the elapsed time. Member events get their

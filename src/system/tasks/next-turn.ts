@@ -1,6 +1,6 @@
 /** Defers work that waits for no time, and so must go on while a test has replaced the timers with fakes. */
 
-import { builtIns, realProcess } from './built-ins/modules.ts';
+import { builtIns, realProcess } from '../built-ins/modules.ts';
 
 /** The real `process.nextTick`. */
 export const nextTick: NodeJS.Process['nextTick'] = realProcess.nextTick.bind(realProcess);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { RetryAfter, retryAfterMsMax } from '../../../src/system/retry-after.ts';
+import { RetryAfter, retryAfterMsMax } from '../../../../src/system/requests/retry-after.ts';
 
 const date = 'Sun, 06 Nov 1994 08:49:37 GMT';
 

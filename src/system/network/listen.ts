@@ -7,10 +7,10 @@ import { once } from 'node:events';
 import type { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 
-import { formatAddress } from '../model/addresses/address.ts';
-import type { Address } from '../model/addresses/address.ts';
-import { errorCode, errorMessage } from '../utils/error-message.ts';
-import { FolkmootError } from '../model/error.ts';
+import { formatAddress } from '../../model/addresses/address.ts';
+import type { Address } from '../../model/addresses/address.ts';
+import { errorCode, errorMessage } from '../../utils/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
 
 const remedies: Readonly<Record<string, string>> = {
   EADDRINUSE: 'another process listens there; choose another port, or stop it',

@@ -1,6 +1,6 @@
 /** Waits for a promise in a way that can be given up, and then leaves nothing behind. */
 
-import { Deferred } from '../utils/deferred.ts';
+import { Deferred } from '../../utils/deferred.ts';
 
 /** Waits for `promise`, but rejects with the signal's reason as soon as `signal` is aborted. */
 export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {

@@ -1,6 +1,6 @@
 /** Limits how long to wait for an operation that may never complete, such as disk access. */
 
-import { timerDelay } from '../utils/timer.ts';
+import { timerDelay } from '../../utils/timer.ts';
 
 /** Waits up to `timeoutMs` for `attempt`. Rejects if `attempt` rejects in that time. A timeout is not an error. */
 export async function within(timeoutMs: number, attempt: Promise<unknown>): Promise<void> {

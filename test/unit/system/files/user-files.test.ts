@@ -10,13 +10,13 @@ import { join } from 'node:path';
 
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { loadTagsFile } from '../../../src/agent/daemon/tags-file.ts';
-import { readConfigFiles } from '../../../src/agent/config/config-files.ts';
-import { parseTls } from '../../../src/registry/options/tls-input.ts';
-import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
-import { loadTextFile, readTextFile } from '../../../src/system/read-text.ts';
-import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/storage/keyring-file.ts';
-import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { loadTagsFile } from '../../../../src/agent/daemon/tags-file.ts';
+import { readConfigFiles } from '../../../../src/agent/config/config-files.ts';
+import { parseTls } from '../../../../src/registry/options/tls-input.ts';
+import { jsonDepthMax, parseJson } from '../../../../src/system/files/parse-json.ts';
+import { loadTextFile, readTextFile } from '../../../../src/system/files/read-text.ts';
+import { loadKeyringFile, saveKeyringFile } from '../../../../src/workers/storage/keyring-file.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 const folder = folderUntil(afterAll);
 const path = join(folder, 'saved.json');

@@ -6,9 +6,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 
-import { FolkmootError } from '../model/error.ts';
-import { optionError } from '../options/option-error.ts';
-import { timerMsMax } from '../utils/timer.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { optionError } from '../../options/option-error.ts';
+import { timerMsMax } from '../../utils/timer.ts';
 
 /** The header that tells a server how many milliseconds are left. Envoy uses the same header. */
 export const deadlineHeader = 'x-envoy-expected-rq-timeout-ms';

@@ -3,18 +3,18 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
-import { parseAgentFlags } from '../../../src/agent/config/agent-flags.ts';
-import { decodeConfig } from '../../../src/agent/config/decode-config.ts';
-import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
-import { resolveChecks } from '../../../src/registry/options/check-options.ts';
+import { parseAgentFlags } from '../../../../src/agent/config/agent-flags.ts';
+import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
+import { parseSeeds } from '../../../../src/node/seeding/seed-options.ts';
+import { resolveChecks } from '../../../../src/registry/options/check-options.ts';
 import {
   secretsOfEnvironment,
   shownAddress,
   shownUrl,
   withoutOwnSecrets,
   withoutSecrets,
-} from '../../../src/system/secrets.ts';
-import { resolve } from '../agent/config/resolve-stage.ts';
+} from '../../../../src/system/secrets/secrets.ts';
+import { resolve } from '../../agent/config/resolve-stage.ts';
 
 /** All that a logger could print of the error, with its details and causes. */
 function thrownBy(run: () => unknown): string {

@@ -3,8 +3,8 @@
  * freeze of a serverless function, Node.js runs its expired timers before it reads the answers that wait in its sockets.
  */
 
-import { timerDelay } from '../utils/timer.ts';
-import { inNextTurn } from './next-turn.ts';
+import { timerDelay } from '../../utils/timer.ts';
+import { inNextTurn } from '../tasks/next-turn.ts';
 
 /** A timer that is later than this shows that the process was paused or busy. */
 const lateMsMax = 250;

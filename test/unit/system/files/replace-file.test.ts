@@ -8,8 +8,8 @@ import { join } from 'node:path';
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { replaceFile } from '../../../src/system/replace-file.ts';
-import { folderUntil } from '../../support/machine/temporary-folder.ts';
+import { replaceFile } from '../../../../src/system/files/replace-file.ts';
+import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
 it.each(['pipe', 'link'])(
   'replaceFile refuses a named pipe, also through a link: "%s"',

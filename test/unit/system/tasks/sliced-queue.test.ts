@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { SlicedQueue } from '../../../src/system/sliced-queue.ts';
+import { SlicedQueue } from '../../../../src/system/tasks/sliced-queue.ts';
 
 let now = 0;
 let done: string[] = [];

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-import { errorCode } from '../utils/error-message.ts';
+import { errorCode } from '../../utils/error-message.ts';
 
 /**
  * The number of file descriptors that incoming connections must leave free. The process needs this reserve to open

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { processSignals } from '../../../src/system/signals.ts';
+import { processSignals } from '../../../../src/system/processes/signals.ts';
 
 describe('signals', () => {
   it('count once if both the terminal and npm send them, and count again later', () => {
