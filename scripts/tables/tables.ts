@@ -16,7 +16,8 @@ import { sizingTable } from './sizing.ts';
 import { subcommandsTable } from './subcommands.ts';
 
 export const tables: Readonly<Record<string, () => string>> = {
-  'backend-options': () => optionsTable(['backends/server-options.ts', 'ServerRegistryOptions']),
+  'backend-options': () =>
+    optionsTable(['backends/settings/server-options.ts', 'ServerRegistryOptions']),
   'config-keys': configKeysTables,
   conformance: conformanceTable,
   'consul-options': () => optionsTable(['backends/consul/connect-consul.ts', 'ConsulOptions']),

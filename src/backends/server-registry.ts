@@ -14,10 +14,10 @@ import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
 import { withoutDeadline } from '../system/requests/deadline.ts';
 import type { Backend } from './backend.ts';
-import { ServerConnection } from './server-connection.ts';
-import type { ServerTools } from './server-connection.ts';
-import type { ResolvedServerOptions } from './server-options.ts';
-import { serverSource } from './server-source.ts';
+import { ServerConnection } from './session/server-connection.ts';
+import type { ServerTools } from './session/server-connection.ts';
+import type { ResolvedServerOptions } from './settings/server-options.ts';
+import { serverSource } from './entries/server-source.ts';
 
 const systemTools: ServerTools = {
   clock: systemClock,

@@ -12,8 +12,8 @@ import { connectZooKeeper } from 'folkmoot/zookeeper';
 import { expect, it, vi } from 'vitest';
 
 import type { Sink } from '../../src/backends/backend.ts';
-import { CredentialSource } from '../../src/backends/credentials.ts';
-import { resolveServerOptions } from '../../src/backends/server-options.ts';
+import { CredentialSource } from '../../src/backends/settings/credentials.ts';
+import { resolveServerOptions } from '../../src/backends/settings/server-options.ts';
 import { writeAcl } from '../../src/backends/zookeeper/zk-acl.ts';
 import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';

@@ -5,8 +5,8 @@
  */
 
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
-import { objectOf } from '../entry-json.ts';
-import { jsonOf } from '../http-answers.ts';
+import { objectOf } from '../entries/entry-json.ts';
+import { jsonOf } from '../transport/http-answers.ts';
 import { isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
 import type { ConsulBackend } from './consul-backend.ts';

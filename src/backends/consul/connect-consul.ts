@@ -2,12 +2,12 @@
 
 import { filter, firstValueFrom } from 'rxjs';
 
-import { CredentialSource } from '../credentials.ts';
-import type { Renewable } from '../credentials.ts';
+import { CredentialSource } from '../settings/credentials.ts';
+import type { Renewable } from '../settings/credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
-import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
-import type { ServerRegistryOptions } from '../server-options.ts';
-import { parseOptionalText, parseUrls } from '../access-options.ts';
+import { resolveServerOptions, serverRegistryOptions } from '../settings/server-options.ts';
+import type { ServerRegistryOptions } from '../settings/server-options.ts';
+import { parseOptionalText, parseUrls } from '../settings/access-options.ts';
 import { parseInteger } from '../../options/parse-option.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootNode } from '../../node/api.ts';

@@ -3,7 +3,7 @@
  * A key may contain only letters, digits, `_` and `-`. A value may have at most 512 bytes.
  */
 
-import { objectOf, parseJson } from '../entry-json.ts';
+import { objectOf, parseJson } from '../entries/entry-json.ts';
 
 type Pair = readonly [string, string];
 

@@ -3,7 +3,7 @@
  * The JSON holds the properties that Folkmoot's checks have and Consul's checks lack.
  */
 
-import { objectOf, parseJson } from '../entry-json.ts';
+import { objectOf, parseJson } from '../entries/entry-json.ts';
 
 const mark = 'folkmoot:';
 

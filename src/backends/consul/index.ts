@@ -2,5 +2,5 @@
 
 export { connectConsul, consulDefaults } from './connect-consul.ts';
 export type { ConsulOptions } from './connect-consul.ts';
-export type { ServerRegistryOptions } from '../server-options.ts';
-export type { Renewable } from '../credentials.ts';
+export type { ServerRegistryOptions } from '../settings/server-options.ts';
+export type { Renewable } from '../settings/credentials.ts';

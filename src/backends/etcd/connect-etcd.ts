@@ -1,15 +1,15 @@
 /** Validates the options and opens a registry on etcd. */
 
-import { CredentialSource } from '../credentials.ts';
-import type { Renewable } from '../credentials.ts';
+import { CredentialSource } from '../settings/credentials.ts';
+import type { Renewable } from '../settings/credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
 import {
   requestTimeoutMsOf,
   resolveServerOptions,
   serverRegistryOptions,
-} from '../server-options.ts';
-import type { ServerRegistryOptions } from '../server-options.ts';
-import { parseUrls } from '../access-options.ts';
+} from '../settings/server-options.ts';
+import type { ServerRegistryOptions } from '../settings/server-options.ts';
+import { parseUrls } from '../settings/access-options.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';

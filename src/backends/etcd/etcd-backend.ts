@@ -1,8 +1,8 @@
 /** The backend for etcd. All entries of a registry share one lease, so they vanish when the lease expires. */
 
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
-import { FullError } from '../connection-error.ts';
-import { isOfNewerProcess } from '../entry-json.ts';
+import { FullError } from '../transport/connection-error.ts';
+import { isOfNewerProcess } from '../entries/entry-json.ts';
 import { unbracketed } from '../../checks/tls-options.ts';
 import { isLoopback } from '../../model/addresses/address.ts';
 import type { EtcdClient, KeyValue } from './etcd-client.ts';

@@ -3,15 +3,15 @@
  * 64-bit integers are strings.
  */
 
-import type { Login } from '../access-options.ts';
-import { FullError } from '../connection-error.ts';
-import { firstLine, jsonOf } from '../http-answers.ts';
-import { HttpServers } from '../http-servers.ts';
-import type { ServerAnswer } from '../http-answers.ts';
-import type { HttpRequest } from '../http-servers.ts';
-import { objectOf, parseJson } from '../entry-json.ts';
+import type { Login } from '../settings/access-options.ts';
+import { FullError } from '../transport/connection-error.ts';
+import { firstLine, jsonOf } from '../transport/http-answers.ts';
+import { HttpServers } from '../transport/http-servers.ts';
+import type { ServerAnswer } from '../transport/http-answers.ts';
+import type { HttpRequest } from '../transport/http-servers.ts';
+import { objectOf, parseJson } from '../entries/entry-json.ts';
 import type { RequestListener } from '../backend.ts';
-import type { Credentials, CredentialSource } from '../credentials.ts';
+import type { Credentials, CredentialSource } from '../settings/credentials.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 export interface EtcdClientOptions {

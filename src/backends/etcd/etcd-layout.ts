@@ -12,8 +12,8 @@ import {
   objectOf,
   parseJson,
   toStored,
-} from '../entry-json.ts';
-import { isOffered } from '../offered.ts';
+} from '../entries/entry-json.ts';
+import { isOffered } from '../entries/offered.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
 
 /** The key prefixes of the full records and of the gRPC endpoints. Each ends with a slash. */

@@ -3,9 +3,9 @@
 import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import type { Entry, Sink } from '../backend.ts';
-import { noInstanceReason } from '../entry-json.ts';
-import { TooLargeError } from '../http-answers.ts';
-import { pathNamesOf } from '../server-options.ts';
+import { noInstanceReason } from '../entries/entry-json.ts';
+import { TooLargeError } from '../transport/http-answers.ts';
+import { pathNamesOf } from '../settings/server-options.ts';
 import type { EtcdClient, KeyValue, WatchEvent } from './etcd-client.ts';
 import { after, rangeOf, textOf } from './etcd-keys.ts';
 import type { Range } from './etcd-keys.ts';

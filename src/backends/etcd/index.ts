@@ -2,5 +2,5 @@
 
 export { connectEtcd, etcdDefaults } from './connect-etcd.ts';
 export type { EtcdOptions } from './connect-etcd.ts';
-export type { ServerRegistryOptions } from '../server-options.ts';
-export type { Renewable } from '../credentials.ts';
+export type { ServerRegistryOptions } from '../settings/server-options.ts';
+export type { Renewable } from '../settings/credentials.ts';

@@ -2,7 +2,7 @@
 
 import { auditTime, merge, startWith } from 'rxjs';
 
-import type { ServerRegistryOptions } from '../server-options.ts';
+import type { ServerRegistryOptions } from '../settings/server-options.ts';
 import type { Registry } from '../../registry/api.ts';
 import { mirrorService } from '../../registry/comparison.ts';
 import { registryLimitOptions } from '../../registry/options/registry-options.ts';

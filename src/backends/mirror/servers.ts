@@ -1,10 +1,10 @@
 /** The table of server kinds, by URL scheme. Each entry says how to connect to that kind of server. */
 
 import { connectConsul } from '../consul/connect-consul.ts';
-import type { Renewable } from '../credentials.ts';
+import type { Renewable } from '../settings/credentials.ts';
 import { connectEtcd } from '../etcd/connect-etcd.ts';
 import type { EtcdOptions } from '../etcd/connect-etcd.ts';
-import type { ServerRegistryOptions } from '../server-options.ts';
+import type { ServerRegistryOptions } from '../settings/server-options.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
 import type { ConnectServer, CopyRules } from './server-side.ts';
 import { given } from './server-url.ts';

@@ -1,11 +1,11 @@
 /** Validates the options and opens a registry on ZooKeeper. */
 
-import type { Login } from '../access-options.ts';
-import { CredentialSource } from '../credentials.ts';
-import type { Renewable } from '../credentials.ts';
+import type { Login } from '../settings/access-options.ts';
+import { CredentialSource } from '../settings/credentials.ts';
+import type { Renewable } from '../settings/credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
-import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
-import type { ServerRegistryOptions } from '../server-options.ts';
+import { resolveServerOptions, serverRegistryOptions } from '../settings/server-options.ts';
+import type { ServerRegistryOptions } from '../settings/server-options.ts';
 import { privateAddress } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';

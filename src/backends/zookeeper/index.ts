@@ -2,5 +2,5 @@
 
 export { connectZooKeeper, zooKeeperDefaults } from './connect-zookeeper.ts';
 export type { ZooKeeperOptions } from './connect-zookeeper.ts';
-export type { ServerRegistryOptions } from '../server-options.ts';
-export type { Renewable } from '../credentials.ts';
+export type { ServerRegistryOptions } from '../settings/server-options.ts';
+export type { Renewable } from '../settings/credentials.ts';

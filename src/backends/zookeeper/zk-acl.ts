@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 
-import type { Login } from '../access-options.ts';
+import type { Login } from '../settings/access-options.ts';
 import type { JuteWriter } from './jute.ts';
 import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';

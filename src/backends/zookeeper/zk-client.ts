@@ -5,10 +5,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Login } from '../access-options.ts';
+import type { Login } from '../settings/access-options.ts';
 import type { RequestListener } from '../backend.ts';
-import type { CredentialSource } from '../credentials.ts';
-import { firstAnswer } from '../first-answer.ts';
+import type { CredentialSource } from '../settings/credentials.ts';
+import { firstAnswer } from '../transport/first-answer.ts';
 import { within } from '../../system/time/within.ts';
 import { ZkConnection } from './zk-connection.ts';
 import type { ZkSession } from './zk-connection.ts';

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
 import { answerTimeout } from '../../system/time/answer-timeout.ts';
-import type { Login } from '../access-options.ts';
-import { requestTimeoutMsOf } from '../server-options.ts';
+import type { Login } from '../settings/access-options.ts';
+import { requestTimeoutMsOf } from '../settings/server-options.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
 import { tlsOptions } from '../../checks/tls-options.ts';
 import { Frames, JuteReader, JuteWriter } from './jute.ts';

@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
-import { isOfNewerProcess } from '../entry-json.ts';
+import { isOfNewerProcess } from '../entries/entry-json.ts';
 import { isLoopback, unmapIp } from '../../model/addresses/address.ts';
 import { handOver, isOpenToAll, openAcl, ownAcl, writeAcl } from './zk-acl.ts';
 import type { ZkClient } from './zk-client.ts';

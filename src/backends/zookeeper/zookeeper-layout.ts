@@ -7,8 +7,8 @@
 import { unescape } from 'node:querystring';
 
 import type { Entry } from '../backend.ts';
-import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
-import { isOffered } from '../offered.ts';
+import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entries/entry-json.ts';
+import { isOffered } from '../entries/offered.ts';
 import { nameKey } from '../../model/services/service.ts';
 
 /** The two base paths in ZooKeeper: one for Folkmoot's full records, and one for Apache Curator's records. */

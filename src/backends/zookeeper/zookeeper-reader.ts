@@ -1,8 +1,8 @@
 /** Reads the services in ZooKeeper, and follows their changes with recursive watches. */
 
 import type { Entry, Sink } from '../backend.ts';
-import { noInstanceReason } from '../entry-json.ts';
-import { pathNamesOf } from '../server-options.ts';
+import { noInstanceReason } from '../entries/entry-json.ts';
+import { pathNamesOf } from '../settings/server-options.ts';
 import { abortable } from '../../node/abort.ts';
 import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';

@@ -5,10 +5,13 @@ import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import type { Entry } from '../../../src/backends/backend.ts';
-import { FullError } from '../../../src/backends/connection-error.ts';
-import { resolveServerOptions } from '../../../src/backends/server-options.ts';
+import { FullError } from '../../../src/backends/transport/connection-error.ts';
+import { resolveServerOptions } from '../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
-import { writeTimeoutMs, withdrawalTimeoutMs } from '../../../src/backends/write-timeouts.ts';
+import {
+  writeTimeoutMs,
+  withdrawalTimeoutMs,
+} from '../../../src/backends/session/write-timeouts.ts';
 import { Deferred } from '../../../src/utils/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';

@@ -10,8 +10,18 @@ const tracked = trackedFiles();
 
 /** Folders that group others. Each folder in a group is a layer of its own. */
 const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
-/** These folders together form the layer `clients`. */
-const sharedByClients = new Set(['routing', 'balancing', 'outliers', 'liveness', 'collections']);
+/** These folders are shared within their group, and belong to the layer `clients` or `backends`. */
+const sharedInGroup = new Set([
+  'routing',
+  'balancing',
+  'outliers',
+  'liveness',
+  'collections',
+  'settings',
+  'transport',
+  'entries',
+  'session',
+]);
 
 /** Each higher folder may import these. */
 const foundation = ['utils', 'model', 'options'];
@@ -256,7 +266,7 @@ function circlesIn(files: readonly SourceFile[]): readonly string[] {
 
 function folderOf({ path }: SourceFile): string {
   const [, first = '', second = '', third] = path.split('/');
-  return groupFolders.has(first) && third !== undefined && !sharedByClients.has(second)
+  return groupFolders.has(first) && third !== undefined && !sharedInGroup.has(second)
     ? second
     : first.replace(/\.ts$/, '');
 }

@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import type { Sink } from '../../../../src/backends/backend.ts';
-import { RateLimitError } from '../../../../src/backends/connection-error.ts';
+import { RateLimitError } from '../../../../src/backends/transport/connection-error.ts';
 import type { ConsulClient, ConsulRequest } from '../../../../src/backends/consul/consul-client.ts';
 import {
   dumpHeadStartMs,

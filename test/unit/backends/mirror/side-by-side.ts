@@ -1,6 +1,6 @@
 /** Registries on servers of a test, as sides of a mirror. */
 
-import { resolveServerOptions } from '../../../../src/backends/server-options.ts';
+import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
 import { serverSide } from '../../../../src/backends/mirror/server-side.ts';
 import type { Side } from '../../../../src/backends/mirror/side.ts';

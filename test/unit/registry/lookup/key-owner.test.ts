@@ -4,7 +4,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { wantedCopies } from '../../../../src/backends/mirror/copies.ts';
-import { resolveServerOptions } from '../../../../src/backends/server-options.ts';
+import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
 import type { Registry } from '../../../../src/registry/api.ts';
 import { compareInstances } from '../../../../src/registry/comparison.ts';

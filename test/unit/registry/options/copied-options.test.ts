@@ -5,8 +5,8 @@
 
 import { expect, it } from 'vitest';
 
-import { resolveServerOptions } from '../../../../src/backends/server-options.ts';
-import type { ServerRegistryOptions } from '../../../../src/backends/server-options.ts';
+import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
+import type { ServerRegistryOptions } from '../../../../src/backends/settings/server-options.ts';
 import { summaryOf } from '../../../../src/checks/check-spec.ts';
 import type { CheckTls } from '../../../../src/checks/check-spec.ts';
 import { tlsOptions } from '../../../../src/checks/tls-options.ts';

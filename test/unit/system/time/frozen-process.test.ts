@@ -8,13 +8,13 @@ import type { AddressInfo, Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { CredentialSource } from '../../../../src/backends/credentials.ts';
+import { CredentialSource } from '../../../../src/backends/settings/credentials.ts';
 import { EtcdWatch } from '../../../../src/backends/etcd/etcd-watch.ts';
-import { HttpServers } from '../../../../src/backends/http-servers.ts';
+import { HttpServers } from '../../../../src/backends/transport/http-servers.ts';
 import { agentLosses } from '../../../../src/backends/mirror/agent-heartbeat.ts';
-import { resolveServerOptions } from '../../../../src/backends/server-options.ts';
+import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
-import { WriteTimeouts } from '../../../../src/backends/write-timeouts.ts';
+import { WriteTimeouts } from '../../../../src/backends/session/write-timeouts.ts';
 import { JuteWriter } from '../../../../src/backends/zookeeper/jute.ts';
 import { ZkConnection } from '../../../../src/backends/zookeeper/zk-connection.ts';
 import { Deferred } from '../../../../src/utils/deferred.ts';

@@ -3,9 +3,9 @@
  * queued during an outage do. A server that is merely busy answers some requests, so its callers keep waiting.
  */
 
-import { Deferred } from '../utils/deferred.ts';
-import type { Clock } from '../registry/clock.ts';
-import { answerTimeout } from '../system/time/answer-timeout.ts';
+import { Deferred } from '../../utils/deferred.ts';
+import type { Clock } from '../../registry/clock.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
 
 /** How long the server may answer nothing at all before callers stop waiting for it. */
 export const writeTimeoutMs = 2_000;

@@ -2,14 +2,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import type { CheckTls } from '../checks/check-spec.ts';
-import { reasonOf } from '../model/checks/check-result.ts';
-import { Deferred } from '../utils/deferred.ts';
-import { FailureTexts } from '../utils/failure-texts.ts';
-import { optionError } from '../options/option-error.ts';
-import { parseTls } from '../registry/options/tls-input.ts';
-import { answerTimeout } from '../system/time/answer-timeout.ts';
-import { within } from '../system/time/within.ts';
+import type { CheckTls } from '../../checks/check-spec.ts';
+import { reasonOf } from '../../model/checks/check-result.ts';
+import { Deferred } from '../../utils/deferred.ts';
+import { FailureTexts } from '../../utils/failure-texts.ts';
+import { optionError } from '../../options/option-error.ts';
+import { parseTls } from '../../registry/options/tls-input.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
+import { within } from '../../system/time/within.ts';
 import { parseLogin, parseToken } from './access-options.ts';
 import type { Login } from './access-options.ts';
 import type { ResolvedServerOptions } from './server-options.ts';

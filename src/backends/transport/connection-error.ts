@@ -1,7 +1,7 @@
 /** Tells the failures of a server apart, and gives advice that matches the cause. */
 
-import { reasonOf } from '../model/checks/check-result.ts';
-import { FolkmootError } from '../model/error.ts';
+import { reasonOf } from '../../model/checks/check-result.ts';
+import { FolkmootError } from '../../model/error.ts';
 
 /** The server has no space for a write. It still deletes entries and renews leases. */
 export class FullError extends Error {}

@@ -6,19 +6,19 @@
 
 import { setMaxListeners } from 'node:events';
 
-import { abortable } from '../node/abort.ts';
-import { backOffMs } from '../utils/back-off.ts';
-import { Deferred } from '../utils/deferred.ts';
-import { FolkmootError } from '../model/error.ts';
-import { FailureTexts } from '../utils/failure-texts.ts';
-import type { Random } from '../utils/random.ts';
-import type { NodeLogger } from '../node/logger.ts';
-import { reasonOf } from '../model/checks/check-result.ts';
-import { answerTimeout } from '../system/time/answer-timeout.ts';
-import type { Backend, Sink } from './backend.ts';
-import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';
+import { abortable } from '../../node/abort.ts';
+import { backOffMs } from '../../utils/back-off.ts';
+import { Deferred } from '../../utils/deferred.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { FailureTexts } from '../../utils/failure-texts.ts';
+import type { Random } from '../../utils/random.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { reasonOf } from '../../model/checks/check-result.ts';
+import { answerTimeout } from '../../system/time/answer-timeout.ts';
+import type { Backend, Sink } from '../backend.ts';
+import { connectionError, isRefusal, RateLimitError } from '../transport/connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
-import type { ServerView } from './server-view.ts';
+import type { ServerView } from '../entries/server-view.ts';
 import type { WriteTimeouts } from './write-timeouts.ts';
 
 /** Minimum and maximum delay before reconnecting. */

@@ -1,10 +1,10 @@
 /** Provides health check outputs and statistics for a registry that uses Consul, etcd or ZooKeeper. */
 
-import { FolkmootError } from '../model/error.ts';
-import { noInstance } from '../registry/member-source.ts';
-import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
-import type { RegistrySource } from '../registry/registry-parts.ts';
-import { parseText } from '../registry/options/service-values.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { noInstance } from '../../registry/member-source.ts';
+import type { AskRegistrar } from '../../registry/own-services/registrar-client.ts';
+import type { RegistrySource } from '../../registry/registry-parts.ts';
+import { parseText } from '../../registry/options/service-values.ts';
 import type { ServerView } from './server-view.ts';
 
 /** Maximum length of a service name in a lookup, in bytes. */

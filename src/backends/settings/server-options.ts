@@ -3,21 +3,21 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
-import { optionError } from '../options/option-error.ts';
-import { checked, duration, optional, readOptions } from '../options/option-table.ts';
-import type { OptionTable, OptionValues } from '../options/option-table.ts';
-import { isServiceAddress } from '../model/services/service.ts';
-import { timerMsMax } from '../utils/timer.ts';
-import { resolveLogger } from '../node/logger.ts';
-import type { NodeLogger } from '../node/logger.ts';
-import { isWildcard, parseName } from '../node/options/option-values.ts';
-import type { CheckTlsInput } from '../registry/options/check-input.ts';
-import { unnamed } from '../registry/lookup/identity.ts';
-import { resolveRegistryOptions } from '../registry/options/registry-options.ts';
+import { optionError } from '../../options/option-error.ts';
+import { checked, duration, optional, readOptions } from '../../options/option-table.ts';
+import type { OptionTable, OptionValues } from '../../options/option-table.ts';
+import { isServiceAddress } from '../../model/services/service.ts';
+import { timerMsMax } from '../../utils/timer.ts';
+import { resolveLogger } from '../../node/logger.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { isWildcard, parseName } from '../../node/options/option-values.ts';
+import type { CheckTlsInput } from '../../registry/options/check-input.ts';
+import { unnamed } from '../../registry/lookup/identity.ts';
+import { resolveRegistryOptions } from '../../registry/options/registry-options.ts';
 import type {
   RegistryOptions,
   ResolvedRegistryOptions,
-} from '../registry/options/registry-options.ts';
+} from '../../registry/options/registry-options.ts';
 
 /** The options that `connectConsul`, `connectEtcd` and `connectZooKeeper` all accept. */
 export interface ServerRegistryOptions extends Pick<

@@ -3,8 +3,8 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 
-import { errorCode } from '../utils/error-message.ts';
-import { parseJson } from './entry-json.ts';
+import { errorCode } from '../../utils/error-message.ts';
+import { parseJson } from '../entries/entry-json.ts';
 
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
 const bodyBytesMax = 64 * 1024 * 1024;

@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { firstAnswer, headStartMs } from '../../../src/backends/first-answer.ts';
-import { Deferred } from '../../../src/utils/deferred.ts';
+import { firstAnswer, headStartMs } from '../../../../src/backends/transport/first-answer.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -7,7 +7,7 @@
  * released when it has been missing for `graceMs` of the time in which the server was available.
  */
 
-import type { Clock } from '../registry/clock.ts';
+import type { Clock } from '../../registry/clock.ts';
 
 export interface GracePeriodOptions {
   readonly clock: Clock;

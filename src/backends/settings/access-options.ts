@@ -1,8 +1,8 @@
 /** Parses the options for server addresses and credentials. */
 
-import { matching, optional } from '../options/option-table.ts';
-import { optionError } from '../node/options/option-values.ts';
-import { shownValue } from '../system/secrets/secrets.ts';
+import { matching, optional } from '../../options/option-table.ts';
+import { optionError } from '../../node/options/option-values.ts';
+import { shownValue } from '../../system/secrets/secrets.ts';
 
 /** The credentials for a server. */
 export interface Login {

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { fromStored, parseJson, toStored } from '../../../src/backends/entry-json.ts';
-import { entry } from './any-entry.ts';
+import { fromStored, parseJson, toStored } from '../../../../src/backends/entries/entry-json.ts';
+import { entry } from '../any-entry.ts';
 
 it('an entry is read back from JSON as it was written', () => {
   fc.assert(

@@ -3,8 +3,8 @@
  * weights, so they send requests to every published instance. Therefore only usable instances are published.
  */
 
-import type { ServiceRecord } from '../model/services/service.ts';
-import { recordStatus, weightOf } from '../model/services/service.ts';
+import type { ServiceRecord } from '../../model/services/service.ts';
+import { recordStatus, weightOf } from '../../model/services/service.ts';
 
 /** Whether an instance accepts requests and has a port. */
 export function isOffered(record: ServiceRecord): boolean {

@@ -9,13 +9,17 @@ import type {
   ServiceMode,
   ServiceRecord,
   TaggedAddress,
-} from '../model/services/service.ts';
-import { isServiceAddress, weightMax } from '../model/services/service.ts';
-import { isOfNode, withNodeHealth, writtenChecks } from '../model/services/service-node-check.ts';
-import { definedFields } from '../utils/every-field.ts';
-import type { OptionalKey } from '../utils/every-field.ts';
-import { timerMsMax } from '../utils/timer.ts';
-import type { Entry } from './backend.ts';
+} from '../../model/services/service.ts';
+import { isServiceAddress, weightMax } from '../../model/services/service.ts';
+import {
+  isOfNode,
+  withNodeHealth,
+  writtenChecks,
+} from '../../model/services/service-node-check.ts';
+import { definedFields } from '../../utils/every-field.ts';
+import type { OptionalKey } from '../../utils/every-field.ts';
+import { timerMsMax } from '../../utils/timer.ts';
+import type { Entry } from '../backend.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 

@@ -2,10 +2,10 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { CredentialSource } from '../../../src/backends/credentials.ts';
-import { Deferred } from '../../../src/utils/deferred.ts';
-import { certificates } from '../../support/tls/certificates.ts';
-import { keptWarnings } from '../../support/results/kept-log.ts';
+import { CredentialSource } from '../../../../src/backends/settings/credentials.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
+import { certificates } from '../../../support/tls/certificates.ts';
+import { keptWarnings } from '../../../support/results/kept-log.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

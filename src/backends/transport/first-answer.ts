@@ -1,7 +1,7 @@
 /** Finds a server that answers, with staggered attempts as in Happy Eyeballs (RFC 8305, section 5). */
 
-import { Deferred } from '../utils/deferred.ts';
-import { abortable } from '../node/abort.ts';
+import { Deferred } from '../../utils/deferred.ts';
+import { abortable } from '../../node/abort.ts';
 
 /** The head start of each server. It is twice the RFC's, because an attempt includes TLS and a request. */
 export const headStartMs = 500;

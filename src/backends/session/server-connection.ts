@@ -3,23 +3,23 @@
  * reconnect loop, the writer of this registry's entries, and the health checks.
  */
 
-import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
-import type { CheckRunResult } from '../checks/registrar-protocol.ts';
-import { LogThrottle } from '../core/log-throttle.ts';
-import type { CommandResult } from '../core/output.ts';
-import { FolkmootError } from '../model/error.ts';
-import type { Random } from '../utils/random.ts';
-import type { CheckOutput } from '../model/services/service.ts';
-import type { NodeLogger } from '../node/logger.ts';
-import type { Clock } from '../registry/clock.ts';
-import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
-import { decodeCheckOutputs } from '../wire/check-outputs.ts';
-import { withoutDeadline } from '../system/requests/deadline.ts';
-import type { Backend } from './backend.ts';
+import type { Registrar, RegistrarOptions } from '../../checks/registrar.ts';
+import type { CheckRunResult } from '../../checks/registrar-protocol.ts';
+import { LogThrottle } from '../../core/log-throttle.ts';
+import type { CommandResult } from '../../core/output.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { Random } from '../../utils/random.ts';
+import type { CheckOutput } from '../../model/services/service.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { Clock } from '../../registry/clock.ts';
+import type { AskRegistrar } from '../../registry/own-services/registrar-client.ts';
+import { decodeCheckOutputs } from '../../wire/check-outputs.ts';
+import { withoutDeadline } from '../../system/requests/deadline.ts';
+import type { Backend } from '../backend.ts';
 import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
-import type { ResolvedServerOptions } from './server-options.ts';
-import { ServerView } from './server-view.ts';
+import type { ResolvedServerOptions } from '../settings/server-options.ts';
+import { ServerView } from '../entries/server-view.ts';
 import { WriteTimeouts } from './write-timeouts.ts';
 
 /** The sources of time and randomness. Tests replace them. */
@@ -159,7 +159,7 @@ export class ServerConnection {
 
 /** Creates the registrar, which runs health checks. The import is lazy, because the registrar's code is large. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
-  const { Registrar: Created } = await import('../checks/registrar.ts');
+  const { Registrar: Created } = await import('../../checks/registrar.ts');
   return new Created(options);
 }
 
