@@ -54,7 +54,7 @@ export const callSections: Sections = {
         'core/messaging/queries.ts': ['{runningQueriesMax} running queries'],
         'core/detection/user-pings.ts': ['{userPingsMax} running pings'],
         'node/messaging/keys.ts': ['{keyOperationsMax} pending key operations'],
-        'core/catalogue/owner.ts': [
+        'core/replication/owner.ts': [
           '{putsWaitingMax} registry calls that wait for their broadcast',
         ],
         'registry/own-services/registration-calls.ts': [

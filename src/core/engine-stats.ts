@@ -1,7 +1,7 @@
 /** The engine's statistics, as `stats()` returns them. */
 
 import type { CatalogueStats } from '../catalogue/view.ts';
-import type { CatalogueSync } from './catalogue/sync.ts';
+import type { CatalogueSync } from './replication/sync.ts';
 import type { DropReason } from './codec.ts';
 import type { EngineScope } from './scopes.ts';
 import type { EngineMeasures } from './tally.ts';

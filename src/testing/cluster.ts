@@ -9,19 +9,19 @@ import type { FaultEvent } from './fault-event.ts';
 import { CatalogueHistory } from './invariants/catalogue-history.ts';
 import type { LinkConditions } from './network/link.ts';
 import { SimulatedNetwork } from './network/network.ts';
-import { quantise } from './machine/node-clock.ts';
-import type { SimulatedNodeSetup } from './machine/node-setup.ts';
-import type { DownReason } from './machine/node-view.ts';
+import { quantise } from './nodes/node-clock.ts';
+import type { SimulatedNodeSetup } from './nodes/node-setup.ts';
+import type { DownReason } from './nodes/node-view.ts';
 import { drawNonce } from './network/nonce.ts';
 import type { Datagram, Occurrence } from './occurrence.ts';
 import { SharedWire, plainPacketBytes } from './network/shared-wire.ts';
-import { SimulatedNode } from './machine/simulated-node.ts';
+import { SimulatedNode } from './nodes/simulated-node.ts';
 import { SimulationError, failureTraceLines } from './simulation-error.ts';
 import { SimulatedStreams } from './network/streams.ts';
 import { TetherLinks } from './network/tether-links.ts';
 import { Trace } from './tracing/trace.ts';
 import type { TraceMode } from './tracing/trace.ts';
-import type { CheckMode, DriverStyle, EngineFactory, World } from './machine/world.ts';
+import type { CheckMode, DriverStyle, EngineFactory, World } from './nodes/world.ts';
 
 /** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes needs about 100,000. */
 export const occurrencesMax = 4_000_000;

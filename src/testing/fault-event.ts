@@ -1,6 +1,6 @@
 /** What a simulated world reports of its faults, at the moment at which they happen. */
 
-import type { DownReason } from './machine/node-view.ts';
+import type { DownReason } from './nodes/node-view.ts';
 import type { LinkConditions, Protocol } from './network/link.ts';
 import type { Reset } from './schedules/fault.ts';
 

@@ -7,7 +7,7 @@ import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../options/known-options.ts';
 import { optionError } from '../options/option-error.ts';
 import { linkRulesMax } from './network/network.ts';
-import type { SimulatedNode } from './machine/simulated-node.ts';
+import type { SimulatedNode } from './nodes/simulated-node.ts';
 import type { ResetMoment } from './schedules/fault.ts';
 import type { Resets } from './servers/tcp/resets.ts';
 

@@ -4,7 +4,7 @@ import type { CatalogueLimits } from '../catalogue/settings.ts';
 import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
 import type { LinkConditions } from './network/link.ts';
 import type { TraceMode } from './tracing/trace.ts';
-import type { CheckMode, DriverStyle, EngineFactory } from './machine/world.ts';
+import type { CheckMode, DriverStyle, EngineFactory } from './nodes/world.ts';
 import type { ProfileName } from '../node/options/profiles.ts';
 
 /** Custom values for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */

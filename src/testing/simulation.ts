@@ -34,13 +34,13 @@ import type { PutServices } from './invariants/catalogue-checker.ts';
 import { differenceOfCatalogues } from './invariants/catalogue-convergence.ts';
 import { Cluster } from './cluster.ts';
 import type { Traffic } from './cluster.ts';
-import type { PendingCommand } from './machine/command-table.ts';
+import type { PendingCommand } from './nodes/command-table.ts';
 import { ConvergenceCheck, isLive } from './invariants/convergence.ts';
 import type { ConvergenceRules } from './invariants/convergence.ts';
 import { Faults } from './faults.ts';
-import type { NodeView } from './machine/node-view.ts';
+import type { NodeView } from './nodes/node-view.ts';
 import { settledState } from './settled-cluster.ts';
-import type { SimulatedNode } from './machine/simulated-node.ts';
+import type { SimulatedNode } from './nodes/simulated-node.ts';
 import type { RestartOptions, SimulationOptions, StartOptions } from './simulation-options.ts';
 
 /** Default timeout when waiting for a condition, in virtual ms. */

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { createObserver } from '../../src/ports/observer/index.ts';
+import { createObserver } from '../../src/observer/index.ts';
 import { serveRpc } from '../../src/ports/rpc/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 

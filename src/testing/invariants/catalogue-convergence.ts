@@ -5,7 +5,7 @@ import { sameBodies } from './catalogue-checker.ts';
 import { describeHead, describeState, sameState, stateOf } from './catalogue-history.ts';
 import type { OwnerState } from './catalogue-history.ts';
 import { isLive } from './convergence.ts';
-import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { SimulatedNode } from '../nodes/simulated-node.ts';
 
 interface Holder {
   readonly node: SimulatedNode;

@@ -4,7 +4,7 @@ import { formatAddress, sameAddress } from '../../model/addresses/address.ts';
 import type { Member } from '../../model/members/member.ts';
 import { describeTags } from '../tracing/describe.ts';
 import { sameTags } from './node-checker.ts';
-import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { SimulatedNode } from '../nodes/simulated-node.ts';
 
 /**
  * The rules that decide whether the nodes agree. `gone` sets how they must see a member that has failed or left.

@@ -10,7 +10,7 @@ import type { Members } from '../../model/members/evolve.ts';
 import type { Fact } from '../../model/members/fact.ts';
 import type { Member } from '../../model/members/member.ts';
 import type { OpenedPacket } from '../../wire/packet.ts';
-import type { SimulatedEngine } from '../machine/world.ts';
+import type { SimulatedEngine } from '../nodes/world.ts';
 
 /** Number of engine steps between two checks of the whole member list. In between, only changed members are checked. */
 const stepsPerFullCheck = 512;

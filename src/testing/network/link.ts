@@ -1,7 +1,7 @@
 /** The conditions of a network link, and rules that change them. */
 
 import type { Random } from '../../utils/random.ts';
-import { quantise } from '../machine/node-clock.ts';
+import { quantise } from '../nodes/node-clock.ts';
 
 /** The distribution from which the latency of a packet is drawn. */
 export type Delay =

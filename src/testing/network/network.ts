@@ -3,7 +3,7 @@
 import type { Random } from '../../utils/random.ts';
 import { defaultConditions, drawDelay } from './link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './link.ts';
-import { quantise } from '../machine/node-clock.ts';
+import { quantise } from '../nodes/node-clock.ts';
 
 /** Maximum number of link rules. The number is limited because every rule is checked for every packet. */
 export const linkRulesMax = 256;

@@ -11,9 +11,9 @@ import { proxyConnectMs } from './link.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { drawNonce } from './nonce.ts';
 import type { SimulatedStream, ExchangeOutcome } from '../occurrence.ts';
-import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { SimulatedNode } from '../nodes/simulated-node.ts';
 import type { TetherLinks } from './tether-links.ts';
-import type { World } from '../machine/world.ts';
+import type { World } from '../nodes/world.ts';
 
 type DialOutput = Extract<Output, { kind: 'exchange' }>;
 type StreamReply = Omit<Extract<Output, { kind: 'stream-reply' }>, 'kind'>;

@@ -2,8 +2,8 @@
 
 import type { SimulatedNetwork } from './network.ts';
 import type { SimulatedStream } from '../occurrence.ts';
-import type { SimulatedNode } from '../machine/simulated-node.ts';
-import type { World } from '../machine/world.ts';
+import type { SimulatedNode } from '../nodes/simulated-node.ts';
+import type { World } from '../nodes/world.ts';
 
 interface End {
   readonly node: SimulatedNode;

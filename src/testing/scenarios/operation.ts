@@ -2,7 +2,7 @@
 
 import type { ConvergenceRules } from '../invariants/convergence.ts';
 import type { LinkConditions, Protocol } from '../network/link.ts';
-import type { SimulatedEventKind } from '../machine/member-event.ts';
+import type { SimulatedEventKind } from '../nodes/member-event.ts';
 import { describeTags } from '../tracing/describe.ts';
 import type { RegistryOption } from '../simulation-options.ts';
 

@@ -1,10 +1,10 @@
 /** Runs a scenario on a new simulation, and reports the results. */
 
 import { stateOf } from '../invariants/catalogue-history.ts';
-import { simulatedEventKinds } from '../machine/member-event.ts';
+import { simulatedEventKinds } from '../nodes/member-event.ts';
 import { formatExpectation, formatScenario } from './operation.ts';
 import type { Expectation, Operation, Scenario } from './operation.ts';
-import type { NodeView } from '../machine/node-view.ts';
+import type { NodeView } from '../nodes/node-view.ts';
 import { createSimulation } from '../simulation.ts';
 import type { Simulation } from '../simulation.ts';
 import type { SimulationOptions } from '../simulation-options.ts';

@@ -4,7 +4,7 @@ import type { Observable } from 'rxjs';
 
 import { coalesceMembers, formatAddress } from '../../../src/index.ts';
 import type { FolkmootNode, Member, Tags } from '../../../src/index.ts';
-import type { ObservedRegistry } from '../../../src/ports/observer/index.ts';
+import type { ObservedRegistry } from '../../../src/observer/index.ts';
 import type { ServiceInstance } from '../../../src/registry/index.ts';
 
 /** A line of text for each name. */

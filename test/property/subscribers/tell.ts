@@ -3,8 +3,8 @@
 import { expect } from 'vitest';
 
 import type { FolkmootNode } from '../../../src/index.ts';
-import { createObserver } from '../../../src/ports/observer/index.ts';
-import type { ClusterObserver, ObservedRegistry } from '../../../src/ports/observer/index.ts';
+import { createObserver } from '../../../src/observer/index.ts';
+import type { ClusterObserver, ObservedRegistry } from '../../../src/observer/index.ts';
 import { connectRpc, serveRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcServer } from '../../../src/ports/rpc/index.ts';
 import { NodeBackend } from '../../../src/ports/rpc/node-backend.ts';

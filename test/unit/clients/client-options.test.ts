@@ -3,8 +3,8 @@
 import Fastify from 'fastify';
 import { describe, expect, it } from 'vitest';
 
-import { folkmoot } from '../../../src/clients/fastify/index.ts';
-import type { FolkmootFastifyOptions } from '../../../src/clients/fastify/index.ts';
+import { folkmoot } from '../../../src/plugins/fastify/index.ts';
+import type { FolkmootFastifyOptions } from '../../../src/plugins/fastify/index.ts';
 import { registerResolver } from '../../../src/clients/grpc/index.ts';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { Registry } from '../../../src/registry/index.ts';

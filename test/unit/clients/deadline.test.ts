@@ -9,7 +9,7 @@ import Fastify from 'fastify';
 import { interceptors, request } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import folkmoot from '../../../src/clients/fastify/index.ts';
+import folkmoot from '../../../src/plugins/fastify/index.ts';
 import {
   RegistryAgent,
   timeLeftMs,

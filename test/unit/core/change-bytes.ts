@@ -3,7 +3,7 @@
 import { codec } from '../../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
-import { capable, openRegistry } from './catalogue/wires.ts';
+import { capable, openRegistry } from './replication/wires.ts';
 import { Harness } from './harness.ts';
 
 const epoch = 1;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { epochMs } from '../../../src/testing/machine/node-clock.ts';
+import { epochMs } from '../../../src/testing/nodes/node-clock.ts';
 import { SimulationError, createSimulation } from '../../../src/testing/index.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 import { dialTo, fakeEngines, joined, pingTo } from './scripted-engines.ts';

@@ -9,7 +9,7 @@ const sources = typeScriptFiles('src');
 const tracked = trackedFiles();
 
 /** Folders that group others. Each folder in a group is a layer of its own. */
-const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
+const groupFolders = new Set(['clients', 'plugins', 'backends', 'ports', 'diagnostics']);
 /** These folders are shared within their group, and belong to the layer `clients` or `backends`. */
 const sharedInGroup = new Set([
   'routing',

@@ -1,7 +1,7 @@
 /** Connects a test cluster to the timeline of the `printTimeline` that it was started in. */
 
 import type { Cluster } from '../../cluster.ts';
-import type { SimulatedNode } from '../../machine/simulated-node.ts';
+import type { SimulatedNode } from '../../nodes/simulated-node.ts';
 import type { Run } from '../run.ts';
 import { timelines } from '../timeline.ts';
 import { Connections } from './connections.ts';

@@ -3,7 +3,7 @@
 import { capabilityKey } from '../../../catalogue/capability.ts';
 import type { Fact } from '../../../model/members/fact.ts';
 import type { Member, Tags } from '../../../model/members/member.ts';
-import { eventKinds } from '../../machine/member-event.ts';
+import { eventKinds } from '../../nodes/member-event.ts';
 import { describeTags } from '../../tracing/describe.ts';
 import type { Line } from '../line.ts';
 import type { Run } from '../run.ts';

@@ -1,19 +1,19 @@
 /** The read-only registry of an observer. It reads a copy of one member's catalogue of services. */
 
-import type { CoordinateView } from '../../coordinates/proximity.ts';
-import { FolkmootError } from '../../model/error.ts';
-import type { Member } from '../../model/members/member.ts';
-import type { CheckOutput } from '../../model/services/service.ts';
-import type { Registry } from '../../registry/api.ts';
-import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
-import { systemClock } from '../../registry/clock.ts';
-import { gossipAddressIn } from '../../registry/gossip-addresses.ts';
-import { Registrations } from '../../registry/own-services/registrations.ts';
-import { RoundRobin } from '../../registry/lookup/round-robin.ts';
-import { ServiceRegistry } from '../../registry/service-registry.ts';
-import { parseServiceName } from '../../registry/options/service-values.ts';
-import type { ServiceView } from '../../registry/view/service-view.ts';
-import { TypedInstances } from '../../registry/lookup/typed-instances.ts';
+import type { CoordinateView } from '../coordinates/proximity.ts';
+import { FolkmootError } from '../model/error.ts';
+import type { Member } from '../model/members/member.ts';
+import type { CheckOutput } from '../model/services/service.ts';
+import type { Registry } from '../registry/api.ts';
+import type { FolkmootRegistry } from '../registry/partitions/api.ts';
+import { systemClock } from '../registry/clock.ts';
+import { gossipAddressIn } from '../registry/gossip-addresses.ts';
+import { Registrations } from '../registry/own-services/registrations.ts';
+import { RoundRobin } from '../registry/lookup/round-robin.ts';
+import { ServiceRegistry } from '../registry/service-registry.ts';
+import { parseServiceName } from '../registry/options/service-values.ts';
+import type { ServiceView } from '../registry/view/service-view.ts';
+import { TypedInstances } from '../registry/lookup/typed-instances.ts';
 import type { ObserverLink } from './observer-link.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 

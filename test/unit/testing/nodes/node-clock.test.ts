@@ -5,7 +5,7 @@ import {
   epochMs,
   quantise,
   timeQuantumMs,
-} from '../../../../src/testing/machine/node-clock.ts';
+} from '../../../../src/testing/nodes/node-clock.ts';
 
 describe('the clock of a simulated machine', () => {
   it('shows virtual time, off by its offset', () => {

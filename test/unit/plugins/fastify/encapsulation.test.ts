@@ -8,8 +8,8 @@ import type { FastifyInstance } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { runHttpProbe } from '../../../../src/checks/http-probe.ts';
-import folkmoot from '../../../../src/clients/fastify/index.ts';
-import type { FolkmootFastifyOptions, Health } from '../../../../src/clients/fastify/index.ts';
+import folkmoot from '../../../../src/plugins/fastify/index.ts';
+import type { FolkmootFastifyOptions, Health } from '../../../../src/plugins/fastify/index.ts';
 import { resolveChecks } from '../../../../src/registry/options/check-options.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';

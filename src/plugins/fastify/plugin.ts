@@ -2,7 +2,7 @@ import type { AddressInfo } from 'node:net';
 
 import type { FastifyInstance } from 'fastify';
 
-import { demandRegistry } from '../client-options.ts';
+import { demandRegistry } from '../../clients/client-options.ts';
 import { keepDeadlineIn, withDeadlineOf } from '../../system/requests/deadline.ts';
 import type { Served } from '../../registry/api.ts';
 import { copyOf } from '../../registry/own-services/service-input.ts';

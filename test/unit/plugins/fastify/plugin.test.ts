@@ -11,12 +11,12 @@ import type { FastifyInstance, FastifyServerOptions } from 'fastify';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import type { FolkmootError } from '../../../../src/model/error.ts';
-import folkmoot from '../../../../src/clients/fastify/index.ts';
-import type { FolkmootFastifyOptions } from '../../../../src/clients/fastify/index.ts';
+import folkmoot from '../../../../src/plugins/fastify/index.ts';
+import type { FolkmootFastifyOptions } from '../../../../src/plugins/fastify/index.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../certificate.ts';
+import { testCertificate, testKey } from '../../clients/certificate.ts';
 
 const open: FastifyInstance[] = [];
 

@@ -1,20 +1,17 @@
 /** The options of an observer. */
 
-import { resolveLogger } from '../../node/logger.ts';
-import type { NodeLogger } from '../../node/logger.ts';
-import { refuseUnknown } from '../../options/known-options.ts';
-import { optionError } from '../../options/option-error.ts';
-import {
-  registryOptions,
-  resolveRegistryOptions,
-} from '../../registry/options/registry-options.ts';
+import { resolveLogger } from '../node/logger.ts';
+import type { NodeLogger } from '../node/logger.ts';
+import { refuseUnknown } from '../options/known-options.ts';
+import { optionError } from '../options/option-error.ts';
+import { registryOptions, resolveRegistryOptions } from '../registry/options/registry-options.ts';
 import type {
   RegistryOptions,
   ResolvedRegistryOptions,
-} from '../../registry/options/registry-options.ts';
-import { parseRpcOptions } from '../rpc/client/rpc-options.ts';
-import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
-import { observeWaitMs } from '../rpc/observation.ts';
+} from '../registry/options/registry-options.ts';
+import { parseRpcOptions } from '../ports/rpc/client/rpc-options.ts';
+import type { ResolvedRpcOptions } from '../ports/rpc/client/rpc-options.ts';
+import { observeWaitMs } from '../ports/rpc/observation.ts';
 
 /** The options of `createObserver`. */
 export interface ObserverOptions extends Omit<RegistryOptions, 'limits'> {

@@ -3,18 +3,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
 
-import { backOffMs } from '../../utils/back-off.ts';
-import { reasonOf } from '../../model/checks/check-result.ts';
-import { FolkmootError } from '../../model/error.ts';
-import { RpcClient } from '../rpc/client/rpc-client.ts';
-import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
-import { reconnectBackOff } from '../rpc/limits.ts';
-import { isNotReady } from '../../model/not-ready.ts';
-import { decodeObservation } from '../rpc/observation.ts';
-import type { Observation, ObserverCursor } from '../rpc/observation.ts';
-import { rpcErrors } from '../rpc/protocol.ts';
-import type { ExtensionName } from '../rpc/server/extensions.ts';
-import { processNow } from '../../system/time/process-now.ts';
+import { backOffMs } from '../utils/back-off.ts';
+import { reasonOf } from '../model/checks/check-result.ts';
+import { FolkmootError } from '../model/error.ts';
+import { RpcClient } from '../ports/rpc/client/rpc-client.ts';
+import type { ResolvedRpcOptions } from '../ports/rpc/client/rpc-options.ts';
+import { reconnectBackOff } from '../ports/rpc/limits.ts';
+import { isNotReady } from '../model/not-ready.ts';
+import { decodeObservation } from '../ports/rpc/observation.ts';
+import type { Observation, ObserverCursor } from '../ports/rpc/observation.ts';
+import { rpcErrors } from '../ports/rpc/protocol.ts';
+import type { ExtensionName } from '../ports/rpc/server/extensions.ts';
+import { processNow } from '../system/time/process-now.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** Maximum time that a new observer waits for a member that is not ready yet. */
