@@ -4,9 +4,12 @@
  * missing, and always builds, so that `npm pack` works in a fresh clone.
  */
 
+import { parseArgs } from 'node:util';
 import { areToolsInstalled, build, ensureBuilt, ensurePackages } from './packages.mjs';
 
-const isForArchive = process.argv.includes('--for-archive');
+const flag = { type: 'boolean' };
+const { values } = parseArgs({ options: { always: flag, 'if-tools': flag, 'for-archive': flag } });
+const isForArchive = values['for-archive'];
 if (isForArchive && !areToolsInstalled()) ensurePackages();
-if (isForArchive || process.argv.includes('--always')) build();
-else if (!process.argv.includes('--if-tools') || areToolsInstalled()) ensureBuilt();
+if (isForArchive || values.always) build();
+else if (!values['if-tools'] || areToolsInstalled()) ensureBuilt();

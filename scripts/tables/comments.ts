@@ -1,28 +1,56 @@
 /** Reads from the source what the comments say of the members of a type or an object. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ESTree } from 'rolldown/utils';
+import { Declarations } from '../api/declarations.ts';
 import { root } from './root.ts';
+
+const declarations = new Declarations();
 
 /**
  * The comment of each member, by its name, without line breaks.
  *
  * @param path - below `src`
- * @param head - how the declaration begins, such as `interface NodeOptions`
+ * @param name - of an interface, a union of strings, or a constant that a call makes from an object
  */
-export function commentsOf(path: string, head: string): ReadonlyMap<string, string> {
-  const text = readFileSync(join(root, 'src', path), 'utf8');
-  const start = text.search(new RegExp(String.raw`^(?:export )?${head}\b`, 'm'));
-  if (start === -1) throw new Error(`${path} has no ${head}.`);
-  // A union ends with a blank line, what has braces with the closing one.
-  const declaration = text.slice(start).split(/^\}|(?<=;)\n\n/m, 1)[0] ?? '';
-  const member = /\/\*\*(?<comment>(?:(?!\*\/).)*)\*\/\s*(?:\| '|readonly )?(?<name>[\w-]+)/gs;
-  return new Map(
-    [...declaration.matchAll(member)].map(({ groups }) => [
-      groups?.['name'] ?? '',
-      plain(groups?.['comment'] ?? ''),
-    ]),
-  );
+export function commentsOf(path: string, name: string): ReadonlyMap<string, string> {
+  const module = declarations.moduleAt(join(root, 'src', path));
+  const statement = declarations.find(module, name)?.statements[0];
+  if (statement === undefined) throw new Error(`${path} has no ${name}.`);
+  const comments = new Map<string, string>();
+  let previousEnd = statement.start;
+  for (const member of membersOf(statement)) {
+    const comment = module.comments.findLast(
+      ({ start, end, value }) =>
+        start >= previousEnd && end <= member.start && value.startsWith('*'),
+    );
+    const key = 'key' in member ? member.key : member;
+    const text = module.text.slice(key.start, key.end).replaceAll("'", '');
+    if (comment !== undefined) comments.set(text, plain(comment.value));
+    previousEnd = member.end;
+  }
+  return comments;
+}
+
+function membersOf(node: ESTree.Node | null | undefined): readonly ESTree.Node[] {
+  switch (node?.type) {
+    case 'ExportNamedDeclaration':
+      return membersOf(node.declaration);
+    case 'TSInterfaceDeclaration':
+      return node.body.body;
+    case 'TSTypeAliasDeclaration':
+      return membersOf(node.typeAnnotation);
+    case 'TSUnionType':
+      return node.types;
+    case 'VariableDeclaration':
+      return membersOf(node.declarations[0]?.init);
+    case 'CallExpression':
+      return node.arguments.flatMap(membersOf);
+    case 'ObjectExpression':
+      return node.properties;
+    default:
+      return [];
+  }
 }
 
 /** What the manual says of a comment; editors show the rest too. */

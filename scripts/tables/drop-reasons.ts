@@ -16,7 +16,7 @@ const calls = {
 } as const;
 
 export function dropReasonsTable(): string {
-  const rows = [...commentsOf('core/codec.ts', 'type DropReason')].map(([reason, comment]) => {
+  const rows = [...commentsOf('core/codec.ts', 'DropReason')].map(([reason, comment]) => {
     const counters = Object.entries(calls)
       .filter(([, places]) => places.some(([folder, call]) => isNamed(reason, folder, call)))
       .map(([counter]) => code(counter));

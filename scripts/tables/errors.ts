@@ -4,7 +4,7 @@ import { commentsOf } from './comments.ts';
 import { code, tableOf } from './markdown.ts';
 
 export function errorsTable(): string {
-  const rows = [...commentsOf('model/error.ts', 'type ErrorCode')].map(([name, comment]) => {
+  const rows = [...commentsOf('model/error.ts', 'ErrorCode')].map(([name, comment]) => {
     const [when = '', details = ''] = comment.split(/\.? `details`:? /);
     return [code(name), when.replace(/\.$/, ''), details.replace(/\.$/, '')];
   });

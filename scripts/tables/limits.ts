@@ -11,7 +11,7 @@ import { code, tableOf } from './markdown.ts';
 import { numberText } from './numbers.ts';
 
 export function timingTable(): string {
-  const comments = commentsOf('core/options.ts', 'interface ProtocolTiming');
+  const comments = commentsOf('core/options.ts', 'ProtocolTiming');
   const rows = (Object.keys(profiles.lan) as (keyof ProtocolTiming)[]).map((name) => [
     code(name),
     ...[profiles.lan, profiles.wan, profiles.local].map((values) => numberText(name, values[name])),
@@ -21,13 +21,13 @@ export function timingTable(): string {
 }
 
 export function nodeLimitsTable(): string {
-  return limitsTable(limitOptions, commentsOf('core/options.ts', 'interface ProtocolLimits'));
+  return limitsTable(limitOptions, commentsOf('core/options.ts', 'ProtocolLimits'));
 }
 
 export function registryLimitsTable(): string {
   const comments = new Map([
-    ...commentsOf('catalogue/settings.ts', 'interface CatalogueLimits'),
-    ...commentsOf('registry/options/registry-options.ts', 'interface RegistryLimits'),
+    ...commentsOf('catalogue/settings.ts', 'CatalogueLimits'),
+    ...commentsOf('registry/options/registry-options.ts', 'RegistryLimits'),
   ]);
   return limitsTable(registryLimitOptions, comments);
 }

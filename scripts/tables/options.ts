@@ -7,7 +7,7 @@ import { code, tableOf } from './markdown.ts';
 /** Makes the table of interfaces below `src`, each given by its file and name, for a page in docs/reference. */
 export function optionsTable(...types: readonly (readonly [path: string, type: string])[]): string {
   const rows = types.flatMap(([path, type]) => {
-    const comments = commentsOf(path, `interface ${type}`);
+    const comments = commentsOf(path, type);
     return [...comments.keys()].map((name) => {
       const { summary, initial, page } = describe(comments, name);
       const link = page && `[${code(name)}](${posix.relative('reference', page)})`;

@@ -17,7 +17,6 @@ import { MsgpackWriter } from './msgpack-writer.ts';
 import { compileRe2 } from './re2.ts';
 import { goList, text } from './shape.ts';
 import { goStruct, named, readOrNothing, writeTyped } from './struct.ts';
-import { replaceInvalid } from './text.ts';
 import { wireErrors } from './wire-error.ts';
 
 const filterTypes = { nodes: 0, tag: 1 } as const;
@@ -99,7 +98,8 @@ export class FilterMatcher {
 
   #finds(expression: string, value: string, budget?: FilterBudget): boolean {
     if (expression.length > limits.filterExpressionLengthMax) return false;
-    const subject = replaceInvalid(value.slice(0, limits.filterSubjectLengthMax));
+    // A lone surrogate stands for a byte of invalid UTF-8, which Go matches as U+FFFD.
+    const subject = value.slice(0, limits.filterSubjectLengthMax).toWellFormed();
     const find = (): boolean => this.#compile(expression)?.matcher(subject).find() ?? false;
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);

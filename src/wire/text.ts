@@ -83,20 +83,9 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/**
- * Replaces each lone surrogate with U+FFFD, so that regular expressions match as in Go. A lone surrogate stands for a
- * byte of invalid UTF-8, and Go treats such a byte as U+FFFD.
- */
-export function replaceInvalid(text: string): string {
-  // The regex matches valid surrogate pairs too, so that their halves are not mistaken for lone surrogates.
-  return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
-    units.length === 2 ? units : '\ufffd',
-  );
-}
-
 /** Whether Node's encoder should write a string. It would lose the bytes that lone surrogates stand for. */
 function isForNode(text: string): boolean {
-  return text.length > shortTextMax && !/\p{Surrogate}/u.test(text);
+  return text.length > shortTextMax && text.isWellFormed();
 }
 
 function isSurrogate(unit: number): boolean {

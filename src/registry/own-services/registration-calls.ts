@@ -5,27 +5,32 @@
 
 import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { callQueue } from '../../node/call-queue.ts';
+import { Semaphore } from '../../system/tasks/semaphore.ts';
 
 /** Maximum number of pending calls on one registration. Further calls fail with `ERR_OVERLOAD`. */
 export const registrationCallsMax = 1_024;
 
 export class RegistrationCalls {
   readonly name: string;
-  /** Queues a call that reports may overtake. */
-  readonly inOrder: ReturnType<typeof callQueue>;
+  readonly #queue: Semaphore;
   #barriers = 0;
 
   constructor(name: string) {
     this.name = name;
-    this.inOrder = callQueue(registrationCallsMax, () => {
+    this.#queue = new Semaphore(1, (waiting) => {
+      if (waiting + 1 < registrationCallsMax) return;
       const message = `${registrationCallsMax} calls for ${name} are waiting already. Await them.`;
-      return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
+      throw new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
     });
   }
 
   get hasBarrier(): boolean {
     return this.#barriers > 0;
+  }
+
+  /** Queues a call that reports may overtake. */
+  inOrder<T>(call: () => Promise<T>): Promise<T> {
+    return this.#queue.run(call);
   }
 
   /** Queues a call that reports must wait for, such as one that starts or stops checks. */

@@ -31,6 +31,16 @@ export class Semaphore {
     };
   }
 
+  /** Runs `task` in a slot. With one slot, tasks run one after the other, in the order of the calls. */
+  async run<T>(task: () => Promise<T>): Promise<T> {
+    const release = await this.take();
+    try {
+      return await task();
+    } finally {
+      release();
+    }
+  }
+
   #wait(signal: AbortSignal | undefined): Promise<void> {
     this.#onFull?.(this.#waiting.size);
     return new Promise((resolve, reject) => {

@@ -108,7 +108,7 @@ it.each<[string, string, OptionTable]>([
   ['NodeOptions', 'node/options/node-options.ts', nodeOptions],
   ['RegistryOptions', 'registry/options/registry-options.ts', registryOptions],
 ])('the comments of %s state the same numbers as its table', (type, path, rows) => {
-  const comments = commentsOf(path, `interface ${type}`);
+  const comments = commentsOf(path, type);
   for (const [name, { initial }] of Object.entries(rows)) {
     if (typeof initial !== 'number') continue;
     const spellings = [initial.toLocaleString('en'), numberText(name, initial)];

@@ -238,6 +238,16 @@ describe('filters', () => {
     }
   });
 
+  it('match a byte of invalid UTF-8 as U+FFFD, as Go does', () => {
+    const self = { name: 'n', tags: new Map([['role', 'a\udcff\u{1f600}']]) };
+    const filter = codec.encodeFilter({
+      kind: 'tag',
+      tag: 'role',
+      expression: '^a\ufffd\u{1f600}$',
+    });
+    expect(codec.matchesFilters([filter], self)).toBe(true);
+  });
+
   it('finish an expression that would take a backtracking engine years', () => {
     const victim = { name: 'n', tags: new Map([['role', `${'a'.repeat(500)}!`]]) };
     for (const expression of [

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
-import { replaceInvalid } from '../../../src/wire/text.ts';
 import { fromHex, toHex } from './vectors.ts';
 
 const decode = (hex: string) => codec.decodeText(fromHex(hex));
@@ -59,9 +58,5 @@ describe('the codec of text', () => {
     expect(toHex(codec.encodeText('\ud800'))).toBe('efbfbd');
     expect(toHex(codec.encodeText('\udc00'))).toBe('efbfbd');
     expect(toHex(codec.encodeText('\ud800x\udfff'))).toBe('efbfbd78efbfbd');
-  });
-
-  it('shows invalid bytes to regular expressions as Go does', () => {
-    expect(replaceInvalid('a\udcff\u{1f600}\ud800')).toBe('a\ufffd\u{1f600}\ufffd');
   });
 });
