@@ -8,7 +8,6 @@ import {
   lifecycleMachine,
   localNodeMachine,
   memberMachine,
-  memberTable,
   nodeMachine,
   supervisionMachine,
 } from 'folkmoot/machines';
@@ -78,7 +77,6 @@ createActor(check, { input: { intervalMs: '1s' } });
 export const fact: FactOf<typeof memberMachine> = 'member-left';
 // @ts-expect-error There is no such fact.
 export const noFact: FactOf<typeof memberMachine> = 'member-lost';
-export const step = memberTable.step('alive', { type: 'node-gone' }, { statusTime: 0 });
 export const others = [
   memberMachine,
   nodeMachine,

@@ -4,7 +4,7 @@ import { createNode, defineEvent, FolkmootError, formatAddress } from 'folkmoot'
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { serveDns } from 'folkmoot/dns';
 import { RegistryAgent, RegistryHttpsAgent } from 'folkmoot/http';
-import { memberMachine, memberTable } from 'folkmoot/machines';
+import { memberMachine } from 'folkmoot/machines';
 import { metricsText } from 'folkmoot/metrics';
 import { createRegistry, defineService } from 'folkmoot/registry';
 import type { Registry, ServiceInstance } from 'folkmoot/registry';
@@ -72,4 +72,4 @@ export function refuse(node: FolkmootNode, error: unknown): void {
   if (FolkmootError.is(error) && error.code === 'ERR_NO_SUCH') throw error;
 }
 
-export const known = [memberMachine.id, memberTable, createSimulation];
+export const known = [memberMachine.id, createSimulation];

@@ -1,4 +1,4 @@
-/** Warns of options that a client accepts but does not use. Earlier releases took them, so they cannot be refused. */
+/** Warns of options that a client accepts but does not use. A program may give one object to several clients. */
 
 /** The options of look-ups and of the other clients. An agent passes unknown options on to Node, which ignores them. */
 const foreign = [

@@ -62,6 +62,8 @@ export interface Codec {
   encode(message: PacketMessage): Uint8Array;
   /** Encodes a Serf message as a type byte and a body. */
   encodeSerf(message: SerfMessage): Uint8Array;
+  /** Wraps an encoded Serf message in a memberlist user message. */
+  userMessage(this: void, payload: Uint8Array): Uint8Array;
   /** Reads a Serf message (the payload of a user message). */
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
   /** Computes the encoded size of a delta without encoding the delta. */

@@ -1,6 +1,6 @@
 /** The public state machines (`folkmoot/machines`). They use XState v5, and run in your own actor system. */
 
-export { checkDelayMsMax, checkMachine, statusOfCheck } from './check-machine.ts';
+export { checkMachine, statusOfCheck } from './check-machine.ts';
 export type {
   CheckMachineContext,
   CheckMachineEvent,
@@ -10,8 +10,6 @@ export type {
   CheckVerdictEvent,
 } from './check-machine.ts';
 export type { CheckMachineInput } from './check-machine-input.ts';
-export { compile } from './compile.ts';
-export type { FactOf, Step, StepTable, TableOf } from './compile.ts';
 export { followMember } from './follow-member.ts';
 export type {
   FollowedMemberContext,
@@ -28,7 +26,7 @@ export type {
   MemberTagsEvent,
 } from './follow-members.ts';
 export type { FollowedNode } from './followed-node.ts';
-export { freezeMachine, freezeMembersMin, thawsAt } from './freeze-machine.ts';
+export { freezeMachine } from './freeze-machine.ts';
 export type {
   FreezeContext,
   FreezeEvent,
@@ -48,7 +46,7 @@ export type {
 export type { MachineInput } from './machine-input.ts';
 export { memberMachine } from './member-machine.ts';
 export type { MemberMachineContext, MemberMachineEvent } from './member-machine.ts';
-export { heardBySerf, isReachable, reachablePairs, statusOf } from './member-product.ts';
+export { statusOf } from './member-product.ts';
 export type { MemberPair } from './member-product.ts';
 export { nodeMachine } from './node-machine.ts';
 export type { NodeMachineContext, NodeMachineEvent } from './node-machine.ts';
@@ -61,7 +59,6 @@ export type {
   SupervisionOptions,
   SupervisionState,
 } from './supervision-machine.ts';
-export { memberTable, nodeTable } from './tables.ts';
 
 // The signatures above mention these types, so a user's declaration files must be able to name them.
 export type {

@@ -1,7 +1,4 @@
-/**
- * Checks what a user gives to a machine. What cannot work is refused. What is only doubtful causes a warning, because
- * earlier releases took it.
- */
+/** Checks what a user gives to a machine. What cannot work is refused, and a doubtful number causes a warning. */
 
 import type { AnyStateMachine, EventFrom } from 'xstate';
 import { isObject } from '../utils/is-object.ts';
@@ -39,11 +36,7 @@ export function readInput<Options extends object>(
       values[name] = isSet ? parse(`input.${name}`, value) : fallbacks[name];
       continue;
     }
-    const meant = nearestText(name, absent);
-    if (meant === undefined) continue;
-    // A default must not hide a typo.
-    if (fallbacks[meant] !== undefined) refuseUnknown('input', { [name]: value }, absent);
-    warnOfUsage(`A machine's input has an unknown field. Did you mean '${meant}'?`);
+    if (nearestText(name, absent) !== undefined) refuseUnknown('input', { [name]: value }, absent);
   }
   return values as Options; // Each known field is a default, or the result of its `parse`.
 }

@@ -1,7 +1,7 @@
 /** Stops a node gracefully: runs the `beforeLeave` tasks, such as closing servers, and then leaves the cluster. */
 
 import type { FolkmootError } from '../model/error.ts';
-import { refuseMistyped } from '../options/known-options.ts';
+import { refuseUnknownUnlessSignal } from '../options/known-options.ts';
 import { parseInteger } from '../options/parse-option.ts';
 import { timerMsMax } from '../utils/timer.ts';
 import { abortable } from './abort.ts';
@@ -27,8 +27,7 @@ const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Do not require an object here. If `stop` is used as a signal handler, `options` is a string such as 'SIGTERM'.
-  refuseMistyped(options, ['timeoutMs'], 'stop');
+  refuseUnknownUnlessSignal('stop', options, ['timeoutMs']);
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });
 }

@@ -2,15 +2,10 @@
 
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from './option-error.ts';
-import { warnOfUsage } from './usage-warning.ts';
 
 /** Throws `ERR_OPTION` for an unknown option name. Without this check, a mistyped option would be silently ignored. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
-  refuseNull(group, input, known);
-  if (typeof input === 'string' && input !== '') {
-    throw optionError(group || 'options', '(a string)', `Give ${objectWith(known)}.`);
-  }
-  warnOfNonObject(group, input, known);
+  refuseNonObject(group, input, known);
   for (const key of Object.keys(input)) {
     if (known.includes(key)) continue;
     const option = group === '' ? key : `${group}.${key}`;
@@ -39,31 +34,41 @@ export function fieldsOf<Name extends string>(
  * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Use this
  * lenient check for the options of another library.
  */
-export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
-  refuseNull(group, input, known);
-  if (typeof input !== 'object') return warnOfNonObject(group, input, known);
+export function refuseMistyped(input: object, known: readonly string[]): void {
+  refuseNonObject('', input, known);
   for (const key of Object.keys(input).filter((name) => !known.includes(name))) {
-    if (nearestText(key, known) !== undefined) refuseUnknown(group, { [key]: undefined }, known);
+    if (nearestText(key, known) !== undefined) refuseUnknown('', { [key]: undefined }, known);
   }
 }
 
-/** Warns of a value in the place of options, as in `node.stop(5000)`. The name of a signal is no mistake there. */
-export function warnOfNonObject(call: string, input: unknown, known: readonly string[]): void {
-  if (typeof input === 'object' || input === undefined) return;
-  if (typeof input === 'string' && /^(?:SIG[A-Z\d]+)?$/.test(input)) return;
+/** Like {@link refuseUnknown}, for a method that may be a signal's handler, as in `process.on('SIGTERM', stop)`. */
+export function refuseUnknownUnlessSignal(
+  call: string,
+  input: object,
+  known: readonly string[],
+): void {
+  if (typeof input === 'string' && /^SIG[A-Z\d]+$/.test(input)) return;
+  refuseUnknown(call, input, known);
+}
+
+/** Throws `ERR_OPTION` for a value in the place of options, as in `node.stop(5000)`. */
+export function refuseNonObject(call: string, input: unknown, known: readonly string[]): void {
+  if (input === undefined || (typeof input === 'object' && input !== null)) return;
   const hint =
     typeof input === 'function' ? ' For the result, use await or .subscribe(callback).' : '';
-  warnOfUsage(
-    `${call || 'Folkmoot'} ignores a ${typeof input} in the place of options. Give ${objectWith(known)}.${hint}`,
+  // A string can be a secret in the wrong place.
+  const shown = input === null ? input : `(a ${typeof input})`;
+  throw optionError(
+    call || 'options',
+    shown,
+    `Give an object with some of: ${known.join(', ')}.${hint}`,
   );
 }
 
-function refuseNull(group: string, input: unknown, known: readonly string[]): void {
-  if (input === null) throw optionError(group || 'options', input, `Give ${objectWith(known)}.`);
-}
-
-function objectWith(known: readonly string[]): string {
-  return `an object with some of: ${known.join(', ')}`;
+/** Throws `ERR_OPTION` if a function that returns an observable was given a callback. */
+export function refuseCallback(call: string, args: ArrayLike<unknown>): void {
+  if (!Array.from(args).some((arg) => typeof arg === 'function')) return;
+  throw optionError(call, '(a function)', `Write ${call}(...).subscribe(callback).`);
 }
 
 /** Returns the known name that is most similar to `text`, or `undefined` if none is similar. */

@@ -3,7 +3,7 @@
  * flags, and the tables of the manual are all derived from these rows.
  */
 
-import { isEmptyList, isObject } from '../utils/is-object.ts';
+import { isObject } from '../utils/is-object.ts';
 import { fieldsOf, refuseUnknown } from './known-options.ts';
 import { optionError } from './option-error.ts';
 import type { Range } from './option-error.ts';
@@ -69,11 +69,6 @@ export function readOptions<Table extends OptionTable>(
     values[name] = parse(option, initial === undefined ? given : (given ?? initial));
   }
   return values as OptionValues<Table>; // Each value is the result of its row's `parse`.
-}
-
-/** Makes `null` mean the default for all options, also for those without `initial`. Never use this for secrets. */
-export function withoutNulls(input: object): object {
-  return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== null));
 }
 
 /** Like {@link readOptions}, but refuses an option that the table lacks. */
@@ -224,7 +219,7 @@ export function feature<Table extends OptionTable>(
 ): Parse<OptionValues<Table> | undefined> {
   return (option, value) => {
     if (value === undefined || value === false) return undefined;
-    const options = value === true || isEmptyList(value) ? {} : value;
+    const options = value === true ? {} : value;
     if (!isObject(options)) throw optionError(option, value, remedy);
     return parseOptions(table, options, option);
   };

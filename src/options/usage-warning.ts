@@ -1,4 +1,4 @@
-/** Warns of a call that cannot do what was meant, but that must not throw, because earlier releases let it pass. */
+/** Warns of a use that works, but is probably not what was meant. */
 
 /** This folder is compiled without the types of Node.js. */
 interface Host {
@@ -13,11 +13,4 @@ export function warnOfUsage(text: string): void {
   said.add(text);
   // oxlint-disable-next-line no-restricted-globals -- only the checks of a user's arguments get here, never the engine
   (globalThis as Host).process?.emitWarning(text, { code: 'FOLKMOOT_USAGE' });
-}
-
-/** Warns if a function that returns an observable was given a callback. */
-export function warnOfCallback(call: string, args: ArrayLike<unknown>): void {
-  if (Array.from(args).some((arg) => typeof arg === 'function')) {
-    warnOfUsage(`${call} ignores a callback. Write ${call}(...).subscribe(callback).`);
-  }
 }

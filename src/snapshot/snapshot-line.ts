@@ -16,7 +16,7 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /** The member at this address has failed. The line starts with `#`, so Serf and older Folkmoot releases skip it. */
+  /** The member at this address has failed. The line starts with `#`, so Serf skips it. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
   /** The latest value of a Lamport clock. Serf has one clock each for membership, user events and queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }

@@ -3,7 +3,7 @@
 import { Observable, asyncScheduler } from 'rxjs';
 import type { MonoTypeOperatorFunction, SchedulerLike, Subscription } from 'rxjs';
 
-import { warnOfNonObject } from '../options/known-options.ts';
+import { refuseNonObject } from '../options/known-options.ts';
 import { timerDelay } from '../utils/timer.ts';
 import { MemberCoalescer } from './coalesce-members.ts';
 import { EventCoalescer } from './coalesce-user-events.ts';
@@ -63,7 +63,7 @@ function coalesce<T>(
   create: () => Coalescer<T>,
   options: CoalesceOptions,
 ): MonoTypeOperatorFunction<T> {
-  warnOfNonObject('Coalescing', options, ['periodMs', 'quiescentMs', 'scheduler']);
+  refuseNonObject('', options, ['periodMs', 'quiescentMs', 'scheduler']);
   const { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler } = options;
   return (source) =>
     new Observable<T>((subscriber) => {

@@ -35,7 +35,7 @@ export function encodeMessage(message: Message, dialect: Dialect = 'old'): Uint8
 }
 
 /** Every event that a node forwards is wrapped here, so the payload is copied only once. */
-function userMessage(payload: Uint8Array): Uint8Array {
+export function userMessage(payload: Uint8Array): Uint8Array {
   const bytes = messageBytes(payload.length + 1);
   bytes[0] = messageTypes.user;
   bytes.set(payload, 1);

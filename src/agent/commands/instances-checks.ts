@@ -69,9 +69,7 @@ async function askOwners(
       for (const record of owned) {
         const asked = client.ask('folkmoot-outputs', { node, id: record.id, history: true });
         const answer = await abortable(asked, deadline);
-        // An older agent ignores `history`, and sends only the list.
-        const whole = Array.isArray(answer) ? { outputs: answer } : (answer as OutputsAnswer);
-        found.set(record, troubleIn(whole, record, Date.now()));
+        found.set(record, troubleIn(answer as OutputsAnswer, record, Date.now()));
       }
     } catch (error) {
       if (isOver()) return;

@@ -52,7 +52,7 @@ async function show(
   { service, format }: { readonly service: string; readonly format: 'text' | 'json' },
 ): Promise<number> {
   const answer = await client.ask('folkmoot-instances', { services: [service, nodeRecordService] });
-  const { instances: records, outdated, failed = [] } = answer as InstancesAnswer; // The agent sends this type.
+  const { instances: records, outdated, failed } = answer as InstancesAnswer; // The agent sends this type.
   const failedSince = new Map(failed.map(([node, ageMs]) => [node, Date.now() - ageMs]));
   const instances = await explained(context, records, failedSince);
   if (context.signal.aborted) return interrupted;

@@ -100,8 +100,8 @@ export class RegistrationsFile {
   }
 
   /**
-   * Stores the services, unless they are unchanged. With `isLast`, leaves no log behind, because releases before 0.5.0
-   * read only the file. Resolves once the data is on disk, and rejects if the file system reports an error. Calls must
+   * Stores the services, unless they are unchanged. With `isLast`, leaves no log behind, so that the file alone
+   * is a whole backup. Resolves once the data is on disk, and rejects if the file system reports an error. Calls must
    * not overlap.
    */
   async save(stored: readonly StoredService[], { isLast = false } = {}): Promise<void> {

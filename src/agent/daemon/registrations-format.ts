@@ -2,7 +2,7 @@
  * The formats of the registrations file and of its log of changes. Does no I/O.
  *
  * Each line of the log holds one save, and names the `generation` of the file that it applies to. So a log that a crash
- * or an older release has left beside a newer file changes nothing.
+ * has left beside a newer file changes nothing.
  */
 
 import { errorMessage } from '../../utils/error-message.ts';
@@ -16,7 +16,7 @@ import type { StoredService } from './stored-services.ts';
 /** A marker that distinguishes the registrations file from other JSON files. */
 const format = 'folkmoot-registrations';
 
-/** The version of the file format. Version 1 was introduced in release 0.3.0, and the log of changes in 0.5.0. */
+/** The version of the file format. */
 const version = 1;
 
 export interface StoredState {

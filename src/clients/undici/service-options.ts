@@ -9,14 +9,7 @@ import type { HedgingOptions } from '../routing/hedging.ts';
 import type { ServiceHost } from '../routing/service-host.ts';
 import { isObject } from '../../utils/is-object.ts';
 import { refuseUnknown } from '../../options/known-options.ts';
-import {
-  boolean,
-  checked,
-  integer,
-  optional,
-  readOptions,
-  withoutNulls,
-} from '../../options/option-table.ts';
+import { boolean, checked, integer, optional, readOptions } from '../../options/option-table.ts';
 import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 import { parseInteger } from '../../options/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -109,6 +102,6 @@ export function resolveServiceOptions(
   refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
   return {
     ...resolveClientOptions(options),
-    ...readOptions(serviceOptions, withoutNulls(options)),
+    ...readOptions(serviceOptions, options),
   };
 }

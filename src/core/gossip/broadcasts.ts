@@ -10,7 +10,7 @@ export class Broadcasts {
   readonly events: BroadcastQueue;
 
   constructor(sizeMax: number, codec: Codec, onOverflow: () => void) {
-    const wrap = (payload: Uint8Array): Uint8Array => codec.encode({ kind: 'user', payload });
+    const wrap = codec.userMessage;
     this.nodes = new BroadcastQueue(sizeMax, undefined, onOverflow);
     this.intents = new BroadcastQueue(sizeMax, wrap, onOverflow);
     this.queries = new BroadcastQueue(sizeMax, wrap, onOverflow);

@@ -11,19 +11,8 @@ import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { compoundPartsMax } from '../../model/messages/message-bounds.ts';
 
-/** Type byte of memberlist's user message, which wraps every Serf message. */
-const userMessageType = 8;
-
 /** Maximum number of packets that one member gets in one gossip round. Further broadcasts wait for the next round. */
 const packetsPerRoundMax = 4;
-
-/** Wraps a Serf message in a memberlist user message, by putting one type byte in front. */
-export function wrapUserMessage(message: Uint8Array): Uint8Array {
-  const wrapped = new Uint8Array(message.length + 1);
-  wrapped[0] = userMessageType;
-  wrapped.set(message, 1);
-  return wrapped;
-}
 
 /**
  * Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead.

@@ -3,7 +3,7 @@
 import type { Member } from '../../model/members/member.ts';
 import type { SerfScope } from '../scopes.ts';
 import { isLive } from './census.ts';
-import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
+import { sendParts } from '../gossip/gossip.ts';
 import { reapMember } from './members.ts';
 
 /** Removes old intents, and the records of members that failed or left long ago. */
@@ -34,5 +34,5 @@ function askWhetherLeaving(ctx: SerfScope, member: Member): void {
   const { name: node, statusTime: time } = member;
   if (ctx.isSelf(node)) return;
   const intent = { kind: 'leave-intent', node, time, prune: false } as const;
-  sendParts(ctx, member, [wrapUserMessage(ctx.codec.encodeSerf(intent))], false);
+  sendParts(ctx, member, [ctx.codec.userMessage(ctx.codec.encodeSerf(intent))], false);
 }

@@ -79,7 +79,7 @@ export class CatalogueState {
 
   /** Sends encoded messages as one packet. */
   send(to: Address, messages: readonly Uint8Array[]): void {
-    const parts = messages.map((payload) => this.ctx.codec.encode({ kind: 'user', payload }));
+    const parts = messages.map(this.ctx.codec.userMessage);
     sendParts(this.ctx, to, parts, false);
     const bytes = parts.reduce((sum, part) => sum + part.length + compoundPartBytes, 0);
     this.packetsSent += 1;

@@ -1,6 +1,5 @@
 /** Turns the results of the tests with other members into findings, with remedies. */
 
-import { packetBytesDefault } from '../../model/messages/batch-size.ts';
 import { packetBytesHardMin } from '../../node/options/limits.ts';
 import type { Finding } from './examination.ts';
 import { streamBytes } from './limits.ts';
@@ -125,7 +124,7 @@ interface Path {
 }
 
 function pathOf(name: string, { udp, udpInUse }: Pick<Reachability, 'udp' | 'udpInUse'>): Path {
-  return { name, passed: udp, inUse: udpInUse ?? packetBytesDefault };
+  return { name, passed: udp, inUse: udpInUse };
 }
 
 function losesLargePackets({ passed, inUse }: Path): boolean {

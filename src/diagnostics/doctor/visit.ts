@@ -35,6 +35,7 @@ const nothing: VisitReport = {
   tcp: '',
   stream: '',
   udp: 0,
+  udpInUse: 0,
   hears: false,
   busy: false,
 };
@@ -87,6 +88,7 @@ export function readReport(answer: Uint8Array): VisitReport | undefined {
     typeof tcp === 'string' &&
     typeof stream === 'string' &&
     typeof udp === 'number' &&
+    typeof udpInUse === 'number' &&
     typeof hears === 'boolean' &&
     typeof busy === 'boolean';
   if (!isReport) return undefined;
@@ -95,8 +97,8 @@ export function readReport(answer: Uint8Array): VisitReport | undefined {
     tcp,
     stream,
     udp,
+    udpInUse,
     hears,
     busy,
-    ...(typeof udpInUse === 'number' && { udpInUse }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * A remark in a check's notes says that the check fails only for lack of time, as under overload. Every backend and
- * every release since 0.3.0 passes the notes on. Earlier releases ignore the remark of a critical check.
+ * A remark in a check's notes says that the check fails only for lack of time, as under overload. It stands there,
+ * because every backend passes the notes on.
  */
 
 import type { CheckSummary } from '../services/service.ts';

@@ -8,7 +8,7 @@ export interface CheckSummary {
   /** The name of the check, unique within its service instance. */
   readonly name: string;
   readonly status: CheckStatus;
-  /** The kind of check, such as `http` or `ttl`. Absent if the check's node runs a Folkmoot release before 0.3.0. */
+  /** The kind of check, such as `http` or `ttl`. Absent if the entry does not tell, as in some of a store's. */
   readonly kind?: string;
   /** The id of the check, unique on its node. Absent if the id equals the name. */
   readonly id?: string;

@@ -28,7 +28,7 @@ export interface StatusHistory {
 /** An owner's answer to a request for the outputs of an instance's checks. */
 export interface OutputsAnswer {
   readonly outputs: readonly CheckOutput[];
-  /** Older releases and backends give none. */
+  /** Backends give none. */
   readonly history?: StatusHistory | undefined;
 }
 

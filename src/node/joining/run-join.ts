@@ -7,7 +7,7 @@ import type { Resolution } from './address-resolver.ts';
 import type { FailedAddress, JoinOptions, JoinResult } from '../api.ts';
 import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
 import type { NodeParts } from '../node-parts.ts';
-import { checkLeniently } from '../options/lenient-options.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
 import { parseBoolean } from '../../options/parse-option.ts';
 import { ownAddresses } from './own-addresses.ts';
 
@@ -16,7 +16,7 @@ export async function runJoin(
   addresses: readonly string[],
   given: JoinOptions,
 ): Promise<JoinResult> {
-  checkLeniently('join', given, ['ignoreOld', 'signal'], options.logger);
+  refuseUnknown('join', given, ['ignoreOld', 'signal']);
   const { signal } = given;
   const ignoreOld = parseBoolean('ignoreOld', given.ignoreOld ?? false);
   await commands.admit('join', signal);

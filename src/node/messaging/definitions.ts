@@ -1,7 +1,6 @@
 /** Definitions of user events and queries: their names, and the types of their payloads. */
 
 import { isObject } from '../../utils/is-object.ts';
-import { warnOfUsage } from '../../options/usage-warning.ts';
 import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from '../options/option-values.ts';
@@ -90,8 +89,10 @@ export function defineQuery<
   }
   const { request, response } = payloads;
   if (isPayloads(payloads) || typeof payloads === 'function') {
-    warnOfUsage(
-      'defineQuery ignores a bare schema. Write defineQuery(name, { request, response }).',
+    throw optionError(
+      'payloads',
+      '(a bare schema)',
+      'Write defineQuery(name, { request, response }).',
     );
   }
   return Object.freeze({
@@ -114,8 +115,7 @@ export function nameOf(kind: 'event' | 'query', target: unknown): string {
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
   if (payloads === undefined) return jsonCodec as ResolvedCodec<In, Out>;
   const remedy = 'Give a Standard Schema, or { encode, decode }.';
-  if (Object(payloads) !== payloads) throw optionError('payloads', payloads, remedy);
-  if (!isPayloads(payloads)) warnOfUsage(`A definition cannot decode its payloads. ${remedy}`);
+  if (!isPayloads(payloads)) throw optionError('payloads', payloads, remedy);
   return resolveCodec(payloads);
 }
 

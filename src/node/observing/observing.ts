@@ -5,7 +5,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { Member } from '../../model/members/member.ts';
 import { historyOf, membersAt } from './history.ts';
 import type { HistoryOptions } from './history.ts';
-import { checkLeniently } from '../options/lenient-options.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
 import { parseChoice } from '../options/option-values.ts';
 import { memberName } from '../member-name.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -60,7 +60,7 @@ export function observingOf({ options, projection, runtime }: NodeParts): Observ
     at: (time) => membersAt(journal, time),
     why: (name) => explain(journal, memberName(name), options.runtime.engine.name),
     async recording(recordingOptions = {}) {
-      checkLeniently('recording', recordingOptions, ['of'], options.logger);
+      refuseUnknown('recording', recordingOptions, ['of']);
       const { of = 'present' } = recordingOptions;
       parseChoice('of', of, ['present', 'lost']);
       if (options.runtime.recorder === undefined) {

@@ -9,9 +9,8 @@ import { optionError } from '../../options/option-error.ts';
 import { hidden, listOf } from '../../options/option-table.ts';
 import { encodeTags } from '../../wire/tags.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
-import { isEmptyList, isObject } from '../../utils/is-object.ts';
-import { warnOfUsage } from '../../options/usage-warning.ts';
-import { isBytes, isMap, isSet } from '../../utils/realms.ts';
+import { isObject } from '../../utils/is-object.ts';
+import { isBytes, isMap } from '../../utils/realms.ts';
 
 export { refuseUnknown } from '../../options/known-options.ts';
 export { parseChoice } from '../../options/parse-option.ts';
@@ -86,13 +85,12 @@ export function parseTags(input: unknown): Tags {
 
 /** Copies tags or tag filters into a new `Map`. The input must be an object or a `Map` of strings. */
 export function parseTagTexts(input: unknown): Tags {
-  if (isEmptyList(input)) return new Map();
-  // Refuse other arrays and sets, because copying them would give wrong tags or no tags.
-  if (!isObject(input) || isSet(input)) {
+  // Copying a promise or another collection would give wrong tags or no tags.
+  if (
+    !isObject(input) ||
+    (!isMap(input) && (Symbol.iterator in input || typeof input['then'] === 'function'))
+  ) {
     throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
-  }
-  if (!isMap(input) && (Symbol.iterator in input || typeof input['then'] === 'function')) {
-    warnOfUsage('A promise or a collection counts as no tags. Give a plain object or a Map.');
   }
   const tags = new Map<string, string>();
   for (const [key, value] of isMap(input) ? input : Object.entries(input)) {

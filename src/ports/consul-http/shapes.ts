@@ -8,7 +8,7 @@ import type { NoFields } from '../../utils/every-field.ts';
 import type { Member, MemberStatus, Tags } from '../../model/members/member.ts';
 import type { TaggedAddress } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { registryTag } from '../../registry/index.ts';
+import { capabilityKey } from '../../catalogue/capability.ts';
 import type { OwnServices } from './own-services.ts';
 
 export interface ShapeContext {
@@ -98,7 +98,7 @@ export function metaOf(tags: Tags): Readonly<Record<string, string>> {
 
 /** The tags of a member, without the registry's internal tag. The internal tag changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
-  return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
+  return Object.fromEntries([...tags].filter(([key]) => key !== capabilityKey));
 }
 
 export function nodeShape(member: Member, { datacenter, index }: ShapeContext) {

@@ -65,7 +65,7 @@ export type { MemberFilter, RpcAnswer, RpcQueryOptions } from './client/rpc-clie
 export type { AgentMember } from './client/agent-member.ts';
 export type { RpcClientOptions } from './client/rpc-options.ts';
 export type { StreamEvent } from './client/stream-event.ts';
-export { NodeBackend, RpcServer };
+export { RpcServer };
 export type { NodeBackendOptions, RpcServerLog, RpcServerOptions, RpcServerStats, ServeRpcOptions };
 export type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './backend.ts';
 export type { ExtensionName, RpcExtension, RpcExtensions } from './server/extensions.ts';

@@ -155,9 +155,10 @@ describe.concurrent('a check of Consul', () => {
     expect(await checkOf('service:web')).toMatchObject({ Status: 'critical', ServiceID: 'web' });
   });
 
-  it('can be addressed by its name if that is unique', async ({ expect }) => {
+  it('is addressed by its id, and not by its name, as in Consul', async ({ expect }) => {
     await other.registry.register('alone', { checks: [{ ttlMs: 600_000 }] });
-    await other.put('check/pass/ttl');
+    await expect(other.put('check/pass/ttl')).rejects.toThrow('"ttl"');
+    await other.put('check/pass/service:alone');
     expect(other.registry.resolve('alone')).toHaveLength(1);
   });
 

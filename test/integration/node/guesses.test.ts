@@ -3,25 +3,25 @@
 import { beforeAll, expect, it } from 'vitest';
 import { HostProject } from '../support/host-project.ts';
 
-/** Each call, and a part of its result, error or warning. */
+/** Each call, and a part of its result or error. */
 const guesses = [
   ["new Promise((got) => { node.on('a', ({ name }) => got(name + '!')); node.emit('a'); })", 'a!'],
   [
     "{ let n = 0; node.on('b', () => n++).unsubscribe(); await node.emit('b'); return `${n} calls`; }",
     '0 calls',
   ],
-  ["node.on('member-join', nothing)", 'warning: node.on delivers only user events'],
-  ["node.emit('a', '', true)", 'warning: emit ignores a boolean in the place of options'],
+  ["node.on('member-join', nothing)", 'node.on delivers only user events'],
+  ["node.emit('a', '', true)", 'Give an object with some of: coalesce'],
   ['node.ready(nothing)', 'use await'],
-  ['node.setTags(Promise.resolve({}))', 'warning: A promise'],
+  ['node.setTags(Promise.resolve({}))', 'Give an object or Map of strings'],
   ['node.why(node.local).name', 'result: web-1'],
   ['typeof (await node.rtt(node.local))', 'number'],
   ['node.nearest(3)', 'Give a list of names'],
-  ["F.defineEvent('a', JSON.parse)", 'warning: A definition cannot decode'],
+  ["F.defineEvent('a', JSON.parse)", 'Give a Standard Schema'],
   ["F.defineQuery('a', { '~standard': {} })", '{ request, response }'],
   ['F.coalesceEvents(500)', 'periodMs'],
   ['F.stopOnSignals(node, nothing)()', 'cleanUp'],
-  ["registry.register('web', 80)", 'warning: register ignores a number'],
+  ["registry.register('web', 80)", 'Give an object with some of: port'],
   ["registry.watch('web', {}, nothing)", 'watch(...).subscribe(callback)'],
   ["registry.resolve('web', 'v1')", 'Give an object with some of: tag'],
   [
@@ -45,11 +45,17 @@ const guesses = [
   ],
   ['startCluster(3, nothing)', 'Write startCluster({ nodes: 3 }'],
   ['(await startCluster({ nodes: 1 }, nothing)).until(async () => false)', 'does not await'],
-  [
-    'node.setTags({}, { colour: 1 }).then(() => JSON.stringify(lines.at(-1)))',
-    '"message":"unknown options of a call are ignored"',
-  ],
-  ["node.stop('SIGTERM').then(() => 'quiet')", 'result: quiet; no warning'],
+  ["client.updateTags('role')", "Give tags such as { role: 'web' }"],
+  ['node.join([], { colour: 1 })', 'There is no option join.colour'],
+  ['node.setTags({}, { colour: 1 })', 'There is no option setTags.colour'],
+  ["node.forceLeave('a', { colour: 1 })", 'There is no option forceLeave.colour'],
+  ['node.nearest([], { colour: 1 })', 'There is no option nearest.colour'],
+  ['node.recording({ colour: 1 })', 'There is no option recording.colour'],
+  ['node.leave({ colour: 1 })', 'There is no option leave.colour'],
+  ['node.stop({ colour: 1 })', 'There is no option stop.colour'],
+  ['node.stop(5000)', 'Give an object with some of: timeoutMs'],
+  ["node.leave('SIGTERM').then(() => 'quiet')", 'result: quiet'],
+  ["node.stop('SIGTERM').then(() => 'quiet')", 'result: quiet'],
 ] as const;
 
 const program = `
@@ -58,9 +64,8 @@ const program = `
   import { createRegistry } from 'folkmoot/registry';
   import { connectRpc, serveRpc } from 'folkmoot/rpc';
   import { startCluster } from 'folkmoot/testing';
-  const [nothing, lines] = [() => {}, []];
-  const likeWinston = { transports: [], format: {}, debug: nothing, info: nothing, error: nothing, warn: (line) => lines.push(line) };
-  const node = await F.createNode({ name: 'web-1', bind: '127.0.0.1:0', logger: likeWinston });
+  const nothing = () => {};
+  const node = await F.createNode({ name: 'web-1', bind: '127.0.0.1:0' });
   const registry = await createRegistry(node);
   const client = await connectRpc(F.formatAddress((await serveRpc(node, { listen: '127.0.0.1:0' })).address));
   let warning;
@@ -84,5 +89,6 @@ it.each(guesses.map((guess, index) => [...guess, index] as const))(
   'the guessed call %s works, or its error names the right form',
   (_, part, index) => {
     expect(answers[index]).toContain(part);
+    expect(answers[index]).toMatch(/; no warning$/);
   },
 );

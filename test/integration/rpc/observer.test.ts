@@ -4,7 +4,8 @@ import type { NodeOptions } from 'folkmoot';
 import { createObserver } from 'folkmoot/observer';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
-import { connectRpc, NodeBackend, RpcServer, serveRpc } from 'folkmoot/rpc';
+import { connectRpc, RpcServer, serveRpc } from 'folkmoot/rpc';
+import { backendOf } from '../../support/fakes/rpc-backend.ts';
 import { describe, expect, it } from 'vitest';
 
 import { freePort } from '../../support/machine/ports.ts';
@@ -138,7 +139,7 @@ describe.concurrent('an observer', () => {
     const port = await freePort(ip);
     const elsewhere = { address: `${ip}:${port}` };
     await expect(createObserver(elsewhere)).rejects.toMatchObject({ code: 'ERR_RPC_CONNECTION' });
-    await using asSerf = new RpcServer(new NodeBackend(a.node), {
+    await using asSerf = new RpcServer(backendOf(a.node), {
       listen: { ip, port },
       authKey: '',
     });

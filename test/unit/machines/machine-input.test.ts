@@ -57,6 +57,7 @@ describe("a machine's input", () => {
     [undefined, 'input.name', followMember(view)],
     [undefined, 'name is not valid: an object', followMember(view, {} as never)],
     [{ name: 'web' }, 'not awaited', followMember(Promise.resolve(view) as never)],
+    [{ ttl: 500 }, "Did you mean 'ttlMs'?", checkMachine],
   ])('%o ends the actor with "%s"', (input, text, machine) => {
     expect(snapshotOf(machine, input).error).toMatchObject({
       code: 'ERR_OPTION',
@@ -67,7 +68,6 @@ describe("a machine's input", () => {
   it.each([
     [{ timeoutMs: -1 }, 'input.timeoutMs is out of range'],
     [{ jitter: 10 }, 'input.jitter is out of range'],
-    [{ ttl: 500 }, "Did you mean 'ttlMs'?"],
   ])('%o is taken, with the warning "%s"', (input, text) => {
     const said = warnings();
     expect(snapshotOf(checkMachine, input).context).toMatchObject(input);

@@ -5,9 +5,15 @@
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from 'vitest';
 import { createActor } from 'xstate';
-import { followMember, lifecycleMachine } from '../../../src/machines/index.ts';
+import {
+  followMember,
+  lifecycleMachine,
+  memberMachine,
+  nodeMachine,
+} from '../../../src/machines/index.ts';
 
 const document = readFileSync(
   fileURLToPath(new URL('../../../docs/reference/MACHINES.md', import.meta.url)),
@@ -33,6 +39,15 @@ describe('the document of the machines', () => {
     expect(seen).toEqual(['alive', 'suspect', 'suspect', 'alive', 'leaving', 'left']);
     const comments = [...document.matchAll(/^member\.send\(.*\); \/\/ '(?<state>.*)'/gm)];
     expect(comments.map(({ groups }) => groups?.['state'])).toEqual(seen);
+  });
+
+  it('has a program with the machines of SWIM and Serf, which prints what its comments say', () => {
+    const program = /^const serf = .*?(?=^```)/ms.exec(document)?.[0] ?? '';
+    const printed: unknown[] = [];
+    const console = { log: (state: unknown) => printed.push(state) };
+    runInNewContext(program, { createActor, memberMachine, nodeMachine, console });
+    expect(printed).toEqual(['alive', 'leaving', 'leaving', 'left']);
+    expect([...program.matchAll(/\/\/ '(.*)'/g)].map(([, state]) => state)).toEqual(printed);
   });
 });
 

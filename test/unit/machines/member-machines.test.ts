@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createActor, setup } from 'xstate';
 import type { ActorRefFrom } from 'xstate';
-import { memberMachine, memberTable, nodeMachine, nodeTable } from '../../../src/machines/index.ts';
+import { memberMachine, nodeMachine } from '../../../src/machines/index.ts';
+import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
 
 const alive = { type: 'alive', addressChanged: false, mayMove: false } as const;
 

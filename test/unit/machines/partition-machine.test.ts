@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { createActor } from 'xstate';
 
-import { compile, partitionMachine } from '../../../src/machines/index.ts';
+import { compile } from '../../../src/machines/compile.ts';
+import { partitionMachine } from '../../../src/machines/index.ts';
 import type { PartitionEvent, PartitionState } from '../../../src/machines/index.ts';
 
 const covered: PartitionEvent = { type: 'covered', isEnough: true };

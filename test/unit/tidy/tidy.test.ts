@@ -88,6 +88,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ui: ['system', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
   'consul-http': [
     'system',
+    'catalogue',
     'coordinates',
     'wire',
     'checks',
@@ -125,6 +126,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   agent: [
     'system',
+    'catalogue',
     'coordinates',
     'streams',
     'seeds',

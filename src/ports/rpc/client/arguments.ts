@@ -2,7 +2,6 @@
 
 import { optionError } from '../../../options/option-error.ts';
 import { isBytes, isMap } from '../../../utils/realms.ts';
-import { warnOfUsage } from '../../../options/usage-warning.ts';
 
 /** A string is sent as UTF-8. */
 export function payloadOf(payload: unknown): Uint8Array | null {
@@ -14,9 +13,9 @@ export function payloadOf(payload: unknown): Uint8Array | null {
 }
 
 export function tagsOf(tags: Readonly<Record<string, string>>): Map<string, string> {
-  const entries = isMap(tags) ? [...tags] : Object.entries(tags);
   if (typeof tags === 'string')
-    warnOfUsage("Each character of a string counts as a tag. Give tags such as { role: 'web' }.");
+    throw optionError('tags', tags, "Give tags such as { role: 'web' }.");
+  const entries = isMap(tags) ? [...tags] : Object.entries(tags);
   for (const [name, value] of entries) {
     if (!('length' in Object(value)))
       throw optionError(`tags.${String(name)}`, value, 'Give a string.');

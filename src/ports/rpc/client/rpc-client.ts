@@ -5,8 +5,7 @@ import type { Subscriber } from 'rxjs';
 
 import type { Coordinate } from '../../../coordinates/coordinate.ts';
 import { FolkmootError } from '../../../model/error.ts';
-import { warnOfNonObject } from '../../../options/known-options.ts';
-import { warnOfCallback } from '../../../options/usage-warning.ts';
+import { refuseCallback, refuseNonObject } from '../../../options/known-options.ts';
 import { admitSignal } from '../../../node/abort.ts';
 import { shownRecord } from '../../../streams/json.ts';
 import { coordinateOf, keyReport } from '../answers.ts';
@@ -113,7 +112,7 @@ export class RpcClient implements AsyncDisposable {
       ...extensionCall(command, body),
       response: extensionBody,
     });
-    return parseJson(Json);
+    return parseAnswer(Json);
   }
 
   /** Subscribes to a Folkmoot-only stream. Each subscription sends the command, and resends it after a reconnection. */
@@ -122,10 +121,10 @@ export class RpcClient implements AsyncDisposable {
       call: () => ({ ...extensionCall(command, body), response: extensionBody }),
       shape: extensionRecord,
       record({ Type, Json }) {
-        if (Type === 'more') subscriber.next(parseJson(Json));
+        if (Type === 'more') subscriber.next(parseAnswer(Json));
         else if (Type === 'done') subscriber.complete();
         else {
-          const error = String(parseJson(Json));
+          const error = String(parseAnswer(Json));
           subscriber.error(new FolkmootError('ERR_RPC', error, { command, error }));
         }
       },
@@ -136,7 +135,7 @@ export class RpcClient implements AsyncDisposable {
   }
 
   async members(filter?: MemberFilter): Promise<readonly AgentMember[]> {
-    warnOfNonObject('members', filter, ['name', 'status', 'tags']);
+    refuseNonObject('members', filter, ['name', 'status', 'tags']);
     const { Members } =
       filter === undefined
         ? await this.request('members', undefined)
@@ -150,7 +149,7 @@ export class RpcClient implements AsyncDisposable {
 
   /** Makes the agent join a cluster. Resolves to the number of addresses that were reached. */
   async join(addresses: readonly string[], { replay = false } = {}): Promise<number> {
-    warnOfNonObject('join', arguments[1], ['replay']);
+    refuseNonObject('join', arguments[1], ['replay']);
     const { Num } = await this.request('join', { Existing: listOf(addresses), Replay: replay });
     return Num;
   }
@@ -161,12 +160,12 @@ export class RpcClient implements AsyncDisposable {
   }
 
   async forceLeave(name: string, { prune = false } = {}): Promise<void> {
-    warnOfNonObject('forceLeave', arguments[1], ['prune']);
+    refuseNonObject('forceLeave', arguments[1], ['prune']);
     await this.request('force-leave', { Node: name, Prune: prune });
   }
 
   async emit(name: string, payload?: Uint8Array | string, { coalesce = true } = {}): Promise<void> {
-    warnOfNonObject('emit', arguments[2], ['coalesce']);
+    refuseNonObject('emit', arguments[2], ['coalesce']);
     await this.request('event', { Name: name, Payload: payloadOf(payload), Coalesce: coalesce });
   }
 
@@ -186,7 +185,7 @@ export class RpcClient implements AsyncDisposable {
   ): Observable<RpcAnswer> {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
-    warnOfCallback('query', arguments);
+    refuseCallback('query', arguments);
     const body = (): RequestOf<'query'> => ({
       // Send `null` for absent values, because Go agents treat absent and empty values differently. For example, a Go
       // agent refuses `_serf_ping` with an empty payload.
@@ -222,7 +221,7 @@ export class RpcClient implements AsyncDisposable {
    * events. With `reconnect`, the stream resumes after a lost connection, but events during the outage are lost.
    */
   stream(filter = '*'): Observable<StreamEvent> {
-    warnOfCallback('stream', arguments);
+    refuseCallback('stream', arguments);
     return this.#following<StreamEvent, StreamRecord>((subscriber) => ({
       call: () => callOf('stream', { Type: filter }),
       shape: streamRecord,
@@ -238,7 +237,7 @@ export class RpcClient implements AsyncDisposable {
 
   /** Emits the agent's log, beginning with its latest lines. Each connection can have only one log stream. */
   monitor(level: LogLevel = 'INFO'): Observable<string> {
-    warnOfCallback('monitor', arguments);
+    refuseCallback('monitor', arguments);
     return this.#following((subscriber) => ({
       call: () => callOf('monitor', { LogLevel: level }),
       shape: logRecord,
@@ -313,6 +312,6 @@ function extensionCall(
   return { command, request: encodeValues(valueOf(extensionBody, { Json })) };
 }
 
-function parseJson(text: string): unknown {
+function parseAnswer(text: string): unknown {
   return text === '' ? null : JSON.parse(text);
 }

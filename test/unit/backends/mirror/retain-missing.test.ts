@@ -20,7 +20,7 @@ it('instances that a restarted agent lacks are kept as stale until it has had ti
   });
   const answer = (startedAt: number, ...ports: readonly number[]): void => {
     const instances = ports.map((port) => instanceAt({ port }));
-    answer$.next({ instances, outdated: '', startedAt });
+    answer$.next({ instances, outdated: '', startedAt, failed: [] });
   };
   answer(1, 80, 81, 82);
   answer(1, 80, 81);

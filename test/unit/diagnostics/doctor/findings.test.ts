@@ -18,12 +18,13 @@ const report: VisitReport = {
   tcp: '',
   stream: '',
   udp: 1_400,
+  udpInUse: 1_400,
   hears: true,
   busy: false,
 };
 const sound: PeerTest = {
   name: 'b',
-  out: { dialled: '10.0.0.2:7946', tcp: '', stream: undefined, udp: 1_400 },
+  out: { dialled: '10.0.0.2:7946', tcp: '', stream: undefined, udp: 1_400, udpInUse: 1_400 },
   isHeard: true,
   report,
 };
