@@ -19,7 +19,7 @@ const options = JSON.stringify({ ...rest, engine: { ...engine, tags: undefined }
 const prologue = `
   import { startWorker } from '${modulesUrl}workers/worker-host.js';
   import { startInline } from '${modulesUrl}workers/inline-host.js';
-  import { evolve } from '${modulesUrl}model/evolve.js';
+  import { evolve } from '${modulesUrl}model/members/evolve.js';
   const silent = () => undefined;
   const members = new Map();
   const listener = {
