@@ -51,7 +51,7 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(Math.min(...sizes)).toBeGreaterThan(0);
   });
 
-  it('keeps instances for their time to deregister, and then treats them as 0.5.0 does', async () => {
+  it('keeps instances for their time to deregister, and then treats them like any critical instance', async () => {
     const { caller, after } = await start(undefined, { deregisterCriticalAfterMs: 110_000 });
     await after('late', 'late', 'late');
     expect(await after()).toBe('a warning, b warning, c warning');
@@ -78,7 +78,7 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(await after('well', 'well', 'well')).toBe('a passing, b passing, c passing');
   });
 
-  it('lists only the recovered instance as soon as one has recovered, as in 0.5.0', async () => {
+  it('lists only the recovered instance as soon as one has recovered', async () => {
     const { after } = await start();
     await after('late', 'late', 'late');
     expect(await after('well')).toBe('a passing');

@@ -35,7 +35,7 @@ async function cluster(crew: Crew, names: readonly string[], runtime: (typeof ru
   return nodes as [FolkmootNode, FolkmootNode, FolkmootNode];
 }
 
-it('the inline runtime gives the sender of a Buffer a Buffer, as in 0.3.0', async () => {
+it('the inline runtime gives the sender of a Buffer a Buffer', async () => {
   await using crew = new Crew();
   const node = crew.add(await embed('a', { runtime: 'inline' }));
   const texts: string[] = [];

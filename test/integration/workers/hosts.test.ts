@@ -62,12 +62,10 @@ describe('a preload', () => {
     }),
   };
 
-  it.each(Object.entries(trusting))(
-    'gives its certificate to a check through %s, as in 0.5.0',
-    (_, code) => {
-      using project = new HostProject({
-        'trust.cjs': `const tls = require('node:tls'); ${code}`,
-        'app.mjs': `
+  it.each(Object.entries(trusting))('gives its certificate to a check through %s', (_, code) => {
+    using project = new HostProject({
+      'trust.cjs': `const tls = require('node:tls'); ${code}`,
+      'app.mjs': `
         import { once } from 'node:events';
         import { createServer } from 'node:https';
         import { createNode } from 'folkmoot';
@@ -81,10 +79,9 @@ describe('a preload', () => {
         await registry.waitFor('web', { healthy: 'passing', signal: AbortSignal.timeout(30_000) });
         console.log('passing');
         process.exit();`,
-      });
-      expect(project.node(['--import', './trust.cjs', 'app.mjs'])).toBe('passing\n');
-    },
-  );
+    });
+    expect(project.node(['--import', './trust.cjs', 'app.mjs'])).toBe('passing\n');
+  });
 
   const wrap = 'const { lookup } = dns; dns.lookup = (...args) => lookup(...args);';
 

@@ -114,7 +114,7 @@ passing      a     10.0.0.1:80  1
   expect(asked.toSorted()).toEqual(['c', 'd']);
 });
 
-/** The owner `c` has already left the status that gossip shows, and `d` is of an older release. */
+/** The owner `c` has already left the status that gossip shows, and `d` sends no history. */
 async function incident(scene: Scene = {}, agesMs = [252_000, 600_000, 600_001]) {
   vi.setSystemTime(1_000_000);
   onTestFinished(() => void vi.useRealTimers());

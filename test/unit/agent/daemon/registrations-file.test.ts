@@ -22,7 +22,7 @@ import {
 } from '../../../../src/agent/daemon/registrations-file.ts';
 import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 
-/** As release 0.3.0 writes it. */
+/** A file without a generation, and so without a log of changes. */
 const version1 =
   '{"format":"folkmoot-registrations","version":1,"savedAt":5,"services":[{"input":{"service":"web","id":"web","checks":[{"name":"ttl","ttlMs":9}]},"added":[],"reports":[{"check":"ttl","status":"passing","output":"","at":4}]}]}\n';
 const { services } = JSON.parse(version1) as { services: [] };
@@ -149,7 +149,7 @@ describe('the log of changes', () => {
     expect(log.error).not.toHaveBeenCalled();
   });
 
-  it('is ignored beside a file that an older release has written since', async () => {
+  it('is ignored beside a file without a generation that was written since', async () => {
     await withLog();
     writeFileSync(path, version1);
     expect(restored()).toEqual(services);

@@ -63,7 +63,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
     30_000,
   );
 
-  it('keeps its last attempt while the registry does not change, as in 0.5.0', async () => {
+  it('keeps its last attempt while the registry does not change', async () => {
     await using one = await slowAcceptor();
     await using other = await slowAcceptor();
     const fake = new FakeRegistry();

@@ -96,7 +96,7 @@ describe('the owner of a key', () => {
     expect(compareInstances(listed(source), listed(target))).toEqual([]);
   });
 
-  it('is the one that 0.3.0 computes, also for the default names of 0.3.0', () => {
+  it('never changes, because all readers must compute the same one', () => {
     const instances = ['a', 'web-1', 'host-3fa9c1', 'mirror-x'].map((node, port) => {
       return { node, id: 'log', weight: 1, address: '10.0.0.1', port: port + 1, meta: {} };
     });
