@@ -123,7 +123,10 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
 }
 
 /** The members that match the URL parameter `node-meta`. */
-export function membersIn({ members }: ConsulCluster, query: URLSearchParams): readonly Member[] {
+export function membersIn(
+  { members }: Pick<ConsulCluster, 'members'>,
+  query: URLSearchParams,
+): readonly Member[] {
   return query.has('node-meta') ? members.filter(({ tags }) => hasMeta(tags, query)) : members;
 }
 

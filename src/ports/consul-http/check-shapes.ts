@@ -19,15 +19,14 @@ export function nodeChecks(
   context: ShapeContext,
   hasStaleServices = member.status === 'failed' && context.hasStaleServices(member.name),
 ): readonly HealthCheck[] {
-  const isWell = member.status !== 'failed' && member.status !== 'left';
   const trouble = `Agent not live or unreachable${hasStaleServices ? '; its services are kept for now' : ''}`;
   const serf = checkShape(
     {
       node: member.name,
       id: 'serfHealth',
       name: 'Serf Health Status',
-      status: isWell || hasStaleServices ? 'passing' : 'critical',
-      output: isWell ? 'Agent alive and reachable' : trouble,
+      status: serfStatus(member, hasStaleServices),
+      output: isWell(member) ? 'Agent alive and reachable' : trouble,
     },
     context.index(`node/${member.name}`),
   );
@@ -60,6 +59,30 @@ export function serviceChecks(
     checks.unshift({ node, id: `_service_maintenance:${id}`, name, notes, ...out });
   }
   return checks.map((check) => checkShape({ ...check, instance }, context.indexOf(instance)));
+}
+
+/** The statuses of the checks that `health/service` shows for an instance, without the cost of the checks' other fields. */
+export function checkStatuses(
+  instance: ServiceInstance,
+  context: ShapeContext,
+): readonly CheckStatus[] {
+  const statuses = instance.checks.map(({ status }) => status);
+  if (maintenanceReason(instance, context) !== undefined) statuses.push(out.status);
+  const member = context.member(instance.node);
+  if (member === undefined) return statuses;
+  statuses.push(serfStatus(member, instance.isStale));
+  const record = context.nodeRecord(member.name);
+  for (const { status } of record?.checks ?? []) statuses.push(status);
+  if (record?.nodeMaintenanceReason !== undefined) statuses.push(out.status);
+  return statuses;
+}
+
+function isWell({ status }: Member): boolean {
+  return status !== 'failed' && status !== 'left';
+}
+
+function serfStatus(member: Member, hasStaleServices: boolean): CheckStatus {
+  return isWell(member) || hasStaleServices ? 'passing' : 'critical';
 }
 
 const out = { status: 'critical', type: 'maintenance' } as const;

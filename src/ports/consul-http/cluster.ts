@@ -25,6 +25,8 @@ import { OwnServices } from './own-services.ts';
 import { ResponseCache } from './response-cache.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
+import { Troubled } from './troubled.ts';
+import type { BadStatus, CheckOwners } from './troubled.ts';
 
 export interface ClusterOptions {
   readonly datacenter: string;
@@ -54,6 +56,7 @@ export class ConsulCluster {
   readonly #subscription = new Subscription();
   /** The address and metadata of each member as JSON, for detecting changes. */
   readonly #nodes = new Map<string, string>();
+  readonly #troubled = new Map<string, Troubled>();
 
   constructor(
     node: FolkmootNode,
@@ -87,6 +90,8 @@ export class ConsulCluster {
       this.#note(member, member.status);
       this.indexes.addMember(member.name);
     }
+    this.#followTroubled('warning');
+    this.#followTroubled('critical');
     internalsOf(node).onClose.add(this, () => this.close());
     this.#subscription.add(
       registry.changed$.subscribe((services) => this.#servicesChanged(services)),
@@ -136,6 +141,13 @@ export class ConsulCluster {
     return [...this.registry.services.keys()].flatMap((service) => this.instances(service));
   }
 
+  /** The members and instances that may have a check in this state of `health/state`. */
+  withChecksIn(state: string): CheckOwners {
+    if (state === 'any' || state === 'passing')
+      return { members: this.members, instances: this.allInstances() };
+    return this.#troubled.get(state)?.owners ?? { members: [], instances: [] };
+  }
+
   /** The service instances that a member offers. */
   instancesOf(node: string): readonly ServiceInstance[] {
     return this.registry.offeredBy(node);
@@ -164,6 +176,17 @@ export class ConsulCluster {
   close(): void {
     this.#subscription.unsubscribe();
     this.indexes.wakeAll();
+  }
+
+  #followTroubled(status: BadStatus): void {
+    const { node, registry } = this;
+    const troubled = new Troubled(status, node.members);
+    for (const now of this.allInstances().concat(registry.listed(nodeRecordService)))
+      troubled.instanceChanged({ before: undefined, now });
+    this.#subscription.add(
+      internalsOf(node).feed.members$.subscribe((name) => troubled.memberChanged(name)),
+    );
+    this.#troubled.set(status, troubled);
   }
 
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
@@ -197,6 +220,9 @@ export class ConsulCluster {
     this.context.own.changed(services);
     const keys = new Set<string>();
     for (const [service, changes] of services) {
+      for (const troubled of this.#troubled.values()) {
+        for (const change of changes) troubled.instanceChanged(change);
+      }
       const ofChanges =
         service === nodeRecordService
           ? changes.flatMap(({ before, now = before }) => [...this.#keysOfHealth(now?.node ?? '')])

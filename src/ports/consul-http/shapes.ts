@@ -71,11 +71,16 @@ export function memberShape(member: Member, datacenter: string): object {
   };
 }
 
+/** Spares the instances of a member one hash each. An entry ends with the member's record. */
+const derivedIds = new WeakMap<object, string>();
+
 /** The ID of a node: its tag `id`, or else a UUID derived from its name. Every agent computes the same ID. */
-export function nodeId({ name, tags }: Pick<Member, 'name' | 'tags'>): string {
-  const own = tags.get('id') ?? '';
+export function nodeId(member: Pick<Member, 'name' | 'tags'>): string {
+  const own = member.tags.get('id') ?? '';
   if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(own)) return own;
-  return uuidOf(name);
+  const id = derivedIds.get(member) ?? uuidOf(member.name);
+  derivedIds.set(member, id);
+  return id;
 }
 
 function uuidOf(text: string): string {

@@ -3,27 +3,26 @@
 import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { filterAndSort, filterOf } from './filter-and-sort.ts';
-import { nodeChecks, serviceChecks } from './check-shapes.ts';
-import type { HealthCheck } from './check-shapes.ts';
+import { checkStatuses, nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import { entryOf } from './service-entry.ts';
 import type { ReadRoute, Routes } from './route.ts';
 import { nodeServiceShape, nodeShape } from './shapes.ts';
+import type { ShapeContext } from './shapes.ts';
 
 export const uiRoutes: Routes<ReadRoute> = {
   'internal/ui/services': (_, query, cluster) => {
-    const test = filterOf(query, filterFields.entry) ?? (() => true);
+    const test = filterOf(query, filterFields.entry);
+    const { context } = cluster;
     return {
       key: 'all',
       read: () =>
         [...cluster.registry.services.keys()].toSorted().flatMap((name) => {
-          const entries = cluster
-            .instances(name)
-            .map((instance) => entryOf(instance, cluster.context));
-          const found = entries.filter(test);
-          return found.length === 0 ? [] : [summaryOf(name, found)];
+          const all = cluster.instances(name);
+          const found = test ? all.filter((instance) => test(entryOf(instance, context))) : all;
+          return found.length === 0 ? [] : [summaryOf(name, found, context)];
         }),
     };
   },
@@ -71,19 +70,25 @@ function instancesByNode(cluster: ConsulCluster): ReadonlyMap<string, readonly S
   return byNode;
 }
 
-function summaryOf(name: string, entries: readonly ReturnType<typeof entryOf>[]): object {
-  const checks = entries.flatMap(({ Checks }) => Checks);
-  const count = (status: HealthCheck['Status']): number =>
-    checks.filter(({ Status }) => Status === status).length;
-  const tags = [...new Set(entries.flatMap(({ Service }) => Service.Tags))].toSorted();
+function summaryOf(
+  name: string,
+  instances: readonly ServiceInstance[],
+  context: ShapeContext,
+): object {
+  const counts = { passing: 0, warning: 0, critical: 0 };
+  const tags = new Set<string>();
+  for (const instance of instances) {
+    for (const status of checkStatuses(instance, context)) counts[status] += 1;
+    for (const tag of instance.tags) tags.add(tag);
+  }
   return {
     Name: name,
-    Tags: tags.length === 0 ? null : tags,
-    Nodes: entries.map(({ Node }) => Node?.Node ?? ''),
-    InstanceCount: entries.length,
-    ChecksPassing: count('passing'),
-    ChecksWarning: count('warning'),
-    ChecksCritical: count('critical'),
+    Tags: orNull([...tags].toSorted()),
+    Nodes: instances.map(({ node }) => node),
+    InstanceCount: instances.length,
+    ChecksPassing: counts.passing,
+    ChecksWarning: counts.warning,
+    ChecksCritical: counts.critical,
     ExternalSources: null,
     GatewayConfig: {},
   };
