@@ -5,9 +5,11 @@ import type { Member } from '../../model/members/member.ts';
 import { randomInteger } from '../../utils/random.ts';
 import { isServiceName } from '../../model/services/service.ts';
 import type { Registry, ServiceInstance } from '../../registry/api.ts';
+import { perList } from '../../registry/lookup/per-list.ts';
 import { AnswerCache } from './answer-cache.ts';
 import { isDnsName, reversedIp, targetOf } from './dns-name.ts';
 import type { ServiceTarget, Target } from './dns-name.ts';
+import { InstanceGroup } from './instance-group.ts';
 import { InstanceAddresses } from './instance-addresses.ts';
 import type { Addresses } from './instance-addresses.ts';
 import type { MemberNames } from './member-names.ts';
@@ -65,12 +67,16 @@ interface Asked {
  */
 const parent: Found = { records: [] };
 
+const groupOf = perList((instances: readonly ServiceInstance[]) => new InstanceGroup(instances));
+
 export class Zone {
   readonly #options: ZoneOptions;
   /** Domains can be nested, so the longest comes first. */
   readonly #domains: readonly string[];
   readonly #addresses: ReadonlyMap<string, InstanceAddresses>;
   readonly #cache = new AnswerCache();
+  /** For each list of a service's instances, those that `resolve` returns. A change of the service replaces the list. */
+  readonly #offered = new WeakMap<readonly ServiceInstance[], InstanceGroup>();
 
   constructor(options: ZoneOptions) {
     this.#options = options;
@@ -151,10 +157,8 @@ export class Zone {
           : undefined;
       case 'server':
         return wanted(question, [addressRecord(named, source.self.ip)]);
-      case 'between': {
-        const isThere = (instance: ServiceInstance): boolean => this.#isIn(instance, target.where);
-        return this.#isHere(target.where) || isAny(source, isThere) ? parent : undefined;
-      }
+      case 'between':
+        return this.#isHere(target.where) || this.#isAny(source, target.where) ? parent : undefined;
       case 'nothing':
         return undefined;
       default:
@@ -169,15 +173,21 @@ export class Zone {
     const basis = { instances: source.listed(service), moves: source.members.moves };
     const cached = this.#cache.get(key, basis);
     if (cached !== undefined) return foundIn(cached, question);
-    const all = isServiceName(service)
-      ? source.resolve(service).filter((instance) => this.#isIn(instance, where))
-      : [];
-    const tagged = tag === undefined ? all : all.filter((one) => hasTag(one, tag));
-    const instances = tagged.length === 0 && isTagOptional ? all : tagged;
+    const all = this.#within(this.#offeredOf(service, source), where);
+    const tagged = all.withTag(tag);
+    const instances = tagged.length === 0 && isTagOptional ? all.instances : tagged;
     if (instances.length === 0) return this.#isParent(target, all, source) ? parent : undefined;
     const answer = this.#answerFor(instances, asked);
     this.#cache.set(key, basis, answer);
     return foundIn(answer, question);
+  }
+
+  #offeredOf(service: string, source: ZoneSource): InstanceGroup {
+    const listed = source.listed(service);
+    if (!isServiceName(service) || listed.length === 0) return InstanceGroup.empty;
+    const offered = this.#offered.get(listed) ?? new InstanceGroup(source.resolve(service));
+    this.#offered.set(listed, offered);
+    return offered;
   }
 
   #answerFor(
@@ -197,17 +207,19 @@ export class Zone {
   /** Whether a name has subdomains. For example, `b.web.service` is the parent of `a.b.web.service`. */
   #isParent(
     { service, tag, where }: ServiceTarget,
-    instances: readonly ServiceInstance[],
+    offered: InstanceGroup,
     source: ZoneSource,
   ): boolean {
-    if (tag !== undefined) {
-      return instances.some((one) => one.tags.some((it) => it.toLowerCase().endsWith(`.${tag}`)));
-    }
+    if (tag !== undefined) return offered.hasTagBelow(tag);
     if (!service.startsWith('_')) return false;
     const isProtocol = service === '_tcp' || service === '_udp';
-    return isAny(
-      source,
-      (one) => this.#isIn(one, where) && (isProtocol || hasTag(one, service.slice(1))),
+    return this.#isAny(source, where, isProtocol ? undefined : service.slice(1));
+  }
+
+  /** Whether any service has an instance there, healthy or not, that has the tag. */
+  #isAny(source: ZoneSource, where: string | undefined, tag?: string): boolean {
+    return [...source.services()].some(
+      (name) => this.#within(groupOf(source.listed(name)), where).withTag(tag).length > 0,
     );
   }
 
@@ -258,8 +270,8 @@ export class Zone {
     return where === undefined || where === this.#options.datacenter;
   }
 
-  #isIn({ zone }: ServiceInstance, where: string | undefined): boolean {
-    return this.#isHere(where) || zone.toLowerCase() === where;
+  #within(group: InstanceGroup, where: string | undefined): InstanceGroup {
+    return where === undefined || this.#isHere(where) ? group : group.inZone(where);
   }
 
   /** The longest configured domain that is a suffix of `name`. */
@@ -282,15 +294,6 @@ function wanted({ type }: DnsQuestion, records: readonly DnsRecord[]): Found {
 
 function isWanted(record: DnsRecord, type: number): boolean {
   return type === recordTypes.ANY || type === recordTypes[record.type] || record.type === 'CNAME';
-}
-
-function hasTag(instance: ServiceInstance, tag: string): boolean {
-  return instance.tags.some((each) => each.toLowerCase() === tag);
-}
-
-/** Whether any instance of any service passes a test. */
-function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean): boolean {
-  return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
 /** Finds the names for a reverse look-up of `ip`. A member's name takes precedence over the names of services. */

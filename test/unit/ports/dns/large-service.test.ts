@@ -5,6 +5,7 @@ import type { SrvAnswer, StringAnswer } from 'dns-packet';
 import { afterEach, expect, it, vi } from 'vitest';
 
 import type { Member } from '../../../../src/model/members/member.ts';
+import { AnswerCache } from '../../../../src/ports/dns/answer-cache.ts';
 import { MemberNames } from '../../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../../src/ports/dns/read-query.ts';
 import { ResponseWriter } from '../../../../src/ports/dns/response-writer.ts';
@@ -34,13 +35,14 @@ class Scene {
     );
   }
 
-  ask(type: string, service = 'web') {
-    const asked = readQuery(query(`${service}.service.consul`, type));
+  ask(type: string, service = 'web', domain = 'service.consul') {
+    const asked = readQuery(query(`${service}.${domain}`, type));
     if (asked?.question === undefined) throw new Error('no question');
     const source = {
       members: this.members,
       resolve: this.resolve,
-      listed: () => this.instances,
+      listed: (name: string) => (name.startsWith('_') ? [] : this.instances),
+      services: () => ['web'],
       now: 0,
     };
     return decode(
@@ -68,13 +70,39 @@ it.each(['SRV', 'A', 'AAAA'])(
   'an unrelated join or failure costs an %s query no look-up',
   (type) => {
     const scene = new Scene(100);
+    const cached = vi.spyOn(AnswerCache.prototype, 'set');
     for (const status of ['alive', 'suspect', 'failed', 'alive']) {
       scene.members.set('b', member('b', '10.9.9.9', status));
       scene.ask(type);
     }
     expect(scene.resolve).toHaveBeenCalledOnce();
+    expect(cached).toHaveBeenCalledOnce();
   },
 );
+
+it.each([
+  ['a tag', 'X.web', 'service.consul'],
+  ['the zone of a service', 'web', 'service.X.consul'],
+  ['a zone', 'X', 'consul'],
+  ['a protocol', '_X', 'service.consul'],
+])('after the first query, %s that no instance has costs no pass over them', (_, first, rest) => {
+  const scene = new Scene(0);
+  const get = vi.fn<typeof Reflect.get>(Reflect.get);
+  scene.instances = [new Proxy<ServiceInstance>(instanceAt({ port: 80, tags: ['v1'] }), { get })];
+  const ask = (absent: string) =>
+    scene.ask('A', first.replace('X', absent), rest.replace('X', absent));
+  expect(ask('one')).toMatchObject({ rcode: 'NXDOMAIN' });
+  get.mockClear();
+  expect(ask('other')).toMatchObject({ rcode: 'NXDOMAIN' });
+  expect(get).not.toHaveBeenCalled();
+});
+
+it('a tag that was missing is found as soon as an instance has it, in any letter case', () => {
+  const scene = new Scene(1);
+  expect(scene.ask('SRV', 'v2.web').answers).toEqual([]);
+  scene.instances = [...scene.instances, instanceAt({ port: 81, tags: ['V2'] })];
+  expect(scene.ask('SRV', 'v2.web').answers).toMatchObject([{ data: { port: 81 } }]);
+});
 
 it('an SRV record stops naming a member that has moved away from the address', () => {
   const scene = new Scene(1);
@@ -109,9 +137,9 @@ it.each([
   (answers, size) => {
     const scene = new Scene(size);
     for (let at = 0; at <= answers; at += 1) scene.ask('AAAA', `s${at}`);
-    scene.resolve.mockClear();
+    const cached = vi.spyOn(AnswerCache.prototype, 'set');
     for (const service of ['s1', 's0']) scene.ask('AAAA', service);
-    expect(scene.resolve.mock.calls).toEqual([['s0']]);
+    expect(cached.mock.calls.map(([key]) => key)).toEqual(['28 s0.service.consul']);
   },
 );
 
