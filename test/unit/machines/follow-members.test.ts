@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createActor, setup } from 'xstate';
 import type { AnyActorRef } from 'xstate';
 import { followMembers } from '../../../src/machines/index.ts';
@@ -6,6 +6,7 @@ import type { FollowedNode, MembersEvent } from '../../../src/machines/index.ts'
 import { Deferred } from '../../../src/utils/deferred.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
+import { storeAsInManual } from '../../support/fakes/storing-recipe.ts';
 import { arrival, cause, claim, fact } from '../journal/facts.ts';
 
 const alive = arrival();
@@ -195,5 +196,31 @@ describe('a parent that is restored on another node', () => {
     await joined.promise;
     expect(heard()).toBe('failed none');
     expect(events[0]?.member).toMatchObject({ name: 'db', status: 'failed' });
+  });
+});
+
+describe("the manual's code that stores a machine", () => {
+  function start(view: MemberView) {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const saves: string[] = [];
+    const stop = storeAsInManual(parentOf(view).actor.logic, (json) => saves.push(json));
+    return { saves, stop };
+  }
+
+  it('saves a start among many members once, with all of them', () => {
+    const view = viewOf(...Array.from({ length: 100 }, (_, at) => arrival(`member-${at}`)));
+    const { saves } = start(view);
+    vi.advanceTimersByTime(10_000);
+    expect(saves).toEqual([storedOn(view)]);
+  });
+
+  it('saves the last change at the stop, and never the stopped machine', () => {
+    const view = viewOf();
+    const { saves, stop } = start(view);
+    view.apply(alive);
+    stop();
+    vi.advanceTimersByTime(10_000);
+    expect(saves).toEqual([storedOn(view)]);
   });
 });
