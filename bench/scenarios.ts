@@ -14,6 +14,7 @@ import { events } from './scenarios/events.ts';
 import { fairness, fleet } from './scenarios/fleet.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
+import { largeFleet } from './scenarios/large-fleet.ts';
 import { largeJoin } from './scenarios/large-join.ts';
 import { lostMachines, lostSimulated } from './scenarios/lost.ts';
 import { memoryUse } from './scenarios/memory.ts';
@@ -22,9 +23,11 @@ import { partitions } from './scenarios/partitions.ts';
 import { planted } from './scenarios/planted.ts';
 import { readers } from './scenarios/readers.ts';
 import { registry } from './scenarios/registry.ts';
+import { reload } from './scenarios/reload.ts';
 import { rpc } from './scenarios/rpc.ts';
 import { scale } from './scenarios/scale.ts';
 import { start } from './scenarios/start.ts';
+import { storedFollower } from './scenarios/stored-follower.ts';
 import { vanish } from './scenarios/vanish.ts';
 import { lostZone } from './scenarios/zone.ts';
 
@@ -50,6 +53,9 @@ export const scenarios: readonly Scenario[] = [
   readers,
   rpc,
   consulPorts,
+  largeFleet,
+  reload,
+  storedFollower,
   busy,
   busySockets,
   fleet,

@@ -124,6 +124,7 @@ function kindAt(kind: Kind, place: number): AgentKind {
       return place % 2 === 0 ? 'go' : 'folkmoot';
     case 'embedded':
     case 'bare':
+    case 'released':
       throw new Error(`the kind ${kind} has no agents`);
     default:
       return kind satisfies never;

@@ -7,6 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/processes/child.ts';
 import { serverProgram } from '../../test/support/machine/peer-records.ts';
 import { freePort } from '../../test/support/machine/ports.ts';
+import { launchFolkmootAgent } from '../../test/support/agents/folkmoot-agent.ts';
+import { builds } from '../harness/builds.ts';
+import type { Build } from '../harness/builds.ts';
 import { until } from '../harness/pause.ts';
 
 export interface AskedAgent extends AsyncDisposable {
@@ -40,7 +43,8 @@ export async function startAskedAgent(
   }
 }
 
-async function startConsul(): Promise<AskedAgent> {
+/** Starts `consul agent -dev`. It may not answer yet. */
+export async function startConsul(ownFlags: readonly string[] = []): Promise<AskedAgent> {
   const consul = serverProgram('consul');
   if ('reason' in consul) throw new Error(`there is no Consul: ${consul.reason}`);
   const home = await mkdtemp(join(tmpdir(), 'folkmoot-consul-'));
@@ -50,7 +54,7 @@ async function startConsul(): Promise<AskedAgent> {
   const flags = names.map((name) => `-${name}-port=${ports.get(name)}`);
   const own = ['-bind=127.0.0.1', '-client=127.0.0.1', '-grpc-port=-1', '-log-level=err'];
   const args = ['agent', '-dev', `-node=${nodeName}`, `-config-dir=${home}`, ...own, ...flags];
-  const child = new Child({ command: consul.binary, args });
+  const child = new Child({ command: consul.binary, args: [...args, ...ownFlags] });
   const addressOf = (name: string): string => `127.0.0.1:${ports.get(name)}`;
   return {
     http: addressOf('http'),
@@ -64,6 +68,28 @@ async function startConsul(): Promise<AskedAgent> {
   };
 }
 
+/** Starts the `folkmoot agent` of a build. It may not answer yet. */
+export async function startBuild(
+  build: Build,
+  ownFlags: readonly string[] = [],
+): Promise<AskedAgent> {
+  const http = `127.0.0.1:${await freePort('127.0.0.1')}`;
+  const dns = `127.0.0.1:${await freePort('127.0.0.1')}`;
+  const agent = await launchFolkmootAgent({
+    name: nodeName,
+    script: join(builds[build], 'dist/agent/main.js'),
+    flags: [
+      '-log-level=err',
+      `-http-addr=${http}`,
+      `-dns-addr=${dns}`,
+      '-dns-domain=consul',
+      ...ownFlags,
+    ],
+  });
+  const { address: gossip, child } = agent;
+  return { http, dns, gossip, child, [Symbol.asyncDispose]: () => agent[Symbol.asyncDispose]() };
+}
+
 async function startFolkmoot(): Promise<AskedAgent> {
   const child = new Child({ command: process.execPath, args: [program, nodeName] });
   const isSaid = await until(() => child.lines.length > 0 || child.hasEnded, deadlineMs);
@@ -73,8 +99,7 @@ async function startFolkmoot(): Promise<AskedAgent> {
   return { ...addresses, child, [Symbol.asyncDispose]: () => child.kill() };
 }
 
-/** Registers the instances as clients do, and waits until all are found. */
-async function register({ http, child }: AskedAgent, count: number): Promise<void> {
+export async function whenAnswering({ http, child }: AskedAgent): Promise<void> {
   const isReady = async (): Promise<boolean> => {
     const leader = await fetch(`http://${http}/v1/status/leader`).then(
       (response) => response.text(),
@@ -83,6 +108,12 @@ async function register({ http, child }: AskedAgent, count: number): Promise<voi
     return leader.length > '""'.length;
   };
   if (!(await until(isReady, deadlineMs, 50))) throw new Error(`it does not run\n${child.text()}`);
+}
+
+/** Registers the instances as clients do, and waits until all are found. */
+async function register(agent: AskedAgent, count: number): Promise<void> {
+  const { http } = agent;
+  await whenAnswering(agent);
   const indexes = Array.from({ length: count }, (_, index) => index).values();
   const client = async (): Promise<void> => {
     for (const index of indexes) {

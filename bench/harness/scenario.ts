@@ -6,10 +6,10 @@ import type { Result } from './results.ts';
 
 /**
  * What a run measures. Agents: Serf's (`go`), Folkmoot's (`folkmoot`), half of each (`mixed`), or programs that embed a
- * node. `bare` is a Node.js process without Folkmoot. `floor` is Folkmoot's agents, with only the work that the scenario
+ * node. `released` is Folkmoot's last release. `bare` is a Node.js process without Folkmoot. `floor` is Folkmoot's agents, with only the work that the scenario
  * cannot do without.
  */
-export type Kind = 'go' | 'folkmoot' | 'mixed' | 'embedded' | 'floor' | 'bare';
+export type Kind = 'go' | 'released' | 'folkmoot' | 'mixed' | 'embedded' | 'floor' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -7,6 +7,7 @@ import { median, spreadOf } from './statistics.ts';
 
 export const kindNames: Readonly<Record<Kind, string>> = {
   go: 'Go agents',
+  released: 'last release',
   folkmoot: 'Folkmoot',
   mixed: 'mixed',
   embedded: 'embedded',

@@ -1,6 +1,7 @@
 /** What processes cost, as the kernel counts it: CPU time and memory. Linux. */
 
 import { closeSync, openSync, readFileSync, readSync, readdirSync } from 'node:fs';
+import { pause } from './pause.ts';
 
 /** CPU time of a process so far, all threads, in milliseconds; to the microsecond, unlike `/proc/…/stat`. */
 export function cpuMs(pid: number): number {
@@ -16,8 +17,26 @@ export function threadCpuMs(pid: number, task = pid): number {
   return Number(onCpuNs) / 1e6;
 }
 
+/** The CPU time of a process during `work`, and until it is idle again. By default, all threads count. */
+export async function cpuMsDuring(
+  pid: number,
+  work: () => Promise<unknown>,
+  usedMs: (pid: number) => number = cpuMs,
+): Promise<number> {
+  const whenIdle = async (): Promise<number> => {
+    for (let before = -Infinity; ; await pause(10)) {
+      const now = usedMs(pid);
+      if (now - before < 0.5 && !isRunnable(pid)) return now;
+      before = now;
+    }
+  };
+  const before = await whenIdle();
+  await work();
+  return (await whenIdle()) - before;
+}
+
 /** Whether the main thread of a process runs, or waits for a core. */
-export function isRunnable(pid: number): boolean {
+function isRunnable(pid: number): boolean {
   return readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') R ');
 }
 
@@ -55,7 +74,12 @@ export function memoryOf(pid: number): Memory {
   return { residentMb: megabytes(text, 'Rss'), proportionalMb: megabytes(text, 'Pss') };
 }
 
+/** The most resident memory that a process has had. */
+export function peakMemoryMb(pid: number): number {
+  return megabytes(readFileSync(`/proc/${pid}/status`, 'utf8'), 'VmHWM');
+}
+
 function megabytes(text: string, field: string): number {
-  const [, kilobytes = 'NaN'] = new RegExp(`^${field}: +(\\d+) kB`, 'm').exec(text) ?? [];
+  const [, kilobytes = 'NaN'] = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(text) ?? [];
   return Number(kilobytes) / 1_024;
 }

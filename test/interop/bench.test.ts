@@ -40,8 +40,15 @@ describeWithPeers(
 );
 
 // A change to an internal module can break these benchmarks. They need no Go agent.
-it.each(['scale', 'partitions', 'planted'])('the benchmark %s runs to its end', async (name) => {
-  const { stdout, stderr } = await bench(name, '--quick');
+it.each([
+  ['scale'],
+  ['partitions'],
+  ['planted'],
+  ['stored-follower'],
+  ['large-fleet', '--kinds=folkmoot'],
+  ['reload', '--kinds=folkmoot'],
+])('the benchmark %s runs to its end', async (name, ...flags) => {
+  const { stdout, stderr } = await bench(name, '--quick', ...flags);
   expect(stdout + stderr).not.toContain('broke off');
   expect(stdout).toMatch(/\| [\d.,]+ \|/);
 });

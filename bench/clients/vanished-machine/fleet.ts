@@ -5,8 +5,8 @@ import { OrderedChild } from '../../../test/support/processes/ordered-child.ts';
 import { Crew } from '../../../test/support/processes/crew.ts';
 import { createNetwork } from '../../../test/support/machine/namespaces.ts';
 import type { NamespaceHost, Network } from '../../../test/support/machine/namespaces.ts';
-import { builds } from './builds.ts';
-import type { Build } from './builds.ts';
+import { builds } from '../../harness/builds.ts';
+import type { Build } from '../../harness/builds.ts';
 
 const program = fileURLToPath(new URL('calling-process.mjs', import.meta.url));
 

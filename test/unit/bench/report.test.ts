@@ -35,6 +35,7 @@ function scenarioLike(order: Kind[]): Scenario {
       const delay = {
         go: [199, 200, 60_000],
         folkmoot: 100,
+        released: 0,
         mixed: 150,
         embedded: 0,
         floor: 0,

@@ -3,8 +3,8 @@
 import { fileURLToPath } from 'node:url';
 
 export const builds = {
-  released: fileURLToPath(new URL('../../../.cache/release', import.meta.url)),
-  folkmoot: fileURLToPath(new URL('../../..', import.meta.url)),
+  released: fileURLToPath(new URL('../../.cache/release', import.meta.url)),
+  folkmoot: fileURLToPath(new URL('../..', import.meta.url)),
 };
 
 export type Build = keyof typeof builds;
