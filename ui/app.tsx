@@ -1,7 +1,7 @@
 /** The frame of the page: navigation, the cluster summary, and a banner when the connection is lost. */
 
 import type { JSX } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
 import { ShownCluster } from './cluster.ts';
 import { follow } from './connection.ts';
@@ -27,14 +27,18 @@ interface View {
   readonly one?: (props: ViewProps) => JSX.Element;
 }
 
-const views: Readonly<Record<string, View>> = {
-  services: { title: 'Services', list: Services, one: Service },
-  nodes: { title: 'Nodes', list: Nodes, one: Node },
-  history: { title: 'History', list: Happened },
-  map: { title: 'Map', list: Distances },
-};
+const firstView: View = { title: 'Services', list: Services, one: Service };
 
-const firstView = 'services';
+const views = new Map<string, View>([
+  ['services', firstView],
+  ['nodes', { title: 'Nodes', list: Nodes, one: Node }],
+  ['history', { title: 'History', list: Happened }],
+  ['map', { title: 'Map', list: Distances }],
+]);
+
+function viewOf({ path: [name = ''] }: PageRoute): View {
+  return views.get(name) ?? firstView;
+}
 
 export function App(): JSX.Element {
   const [cluster] = useState(() => new ShownCluster());
@@ -43,9 +47,12 @@ export function App(): JSX.Element {
   const [attempt, setAttempt] = useState(0);
   const lastHeard = useRef(0);
   const route = useRoute();
+  useFocus(route, attempt > 0 && state.kind === 'live');
   useEffect(() => {
     const over = new AbortController();
     const message = (news: Parameters<ShownCluster['apply']>[0]): void => {
+      // An agent of another release has another page, and may answer this one's requests differently.
+      if (news.kind === 'all' && ![news.release, ''].includes(cluster.release)) location.reload();
       cluster.apply(news);
       lastHeard.current = Date.now();
       draw((count) => count + 1);
@@ -63,9 +70,9 @@ export function App(): JSX.Element {
     );
   }
   const { path } = route;
-  const [name = '', one = ''] = path;
-  const view = views[name] ?? views[firstView];
-  const Shown = (one === '' ? undefined : view?.one) ?? view?.list;
+  const [, one = ''] = path;
+  const view = viewOf(route);
+  const Shown = (one === '' ? undefined : view.one) ?? view.list;
   return (
     <>
       <Header cluster={cluster} route={route} />
@@ -82,7 +89,7 @@ export function App(): JSX.Element {
         </p>
       )}
       <main>
-        {cluster.observer === '' || Shown === undefined ? (
+        {cluster.observer === '' ? (
           <p class="none">{state.kind === 'connecting' ? 'Asking the agent …' : ''}</p>
         ) : (
           <Shown key={path.join('/')} cluster={cluster} route={route} />
@@ -93,8 +100,7 @@ export function App(): JSX.Element {
 }
 
 function Header({ cluster, route }: ViewProps): JSX.Element {
-  const [current = ''] = route.path;
-  const isKnown = current in views;
+  const hasData = cluster.observer !== '';
   const services = cluster.services();
   const ill = services.filter(
     ({ level, isPlanned }) => !isPlanned && (level === 'down' || level === 'degraded'),
@@ -107,7 +113,7 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   const trouble = ill + failed;
   const tabTitle = `${trouble > 0 ? `(${trouble}) ` : ''}${cluster.observer} – Folkmoot`;
   useEffect(() => {
-    document.title = tabTitle;
+    if (hasData) document.title = tabTitle;
   }, [tabTitle]);
   const counts: Readonly<Record<string, JSX.Element>> = {
     services: (
@@ -127,17 +133,18 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   return (
     <header>
       <p class="who">
-        <b>Folkmoot</b> {cluster.release} as {cluster.observer} sees it
+        <b>Folkmoot</b> {hasData && `${cluster.release} as ${cluster.observer} sees it`}
       </p>
       <nav aria-label="Views">
-        {Object.entries(views).map(([name, { title }]) => {
-          const isCurrent = isKnown ? name === current : name === firstView;
-          return (
-            <a key={name} href={linkTo([name])} aria-current={isCurrent ? 'page' : undefined}>
-              {title} {counts[name]}
-            </a>
-          );
-        })}
+        {[...views].map(([name, view]) => (
+          <a
+            key={name}
+            href={linkTo([name])}
+            aria-current={view === viewOf(route) ? 'page' : undefined}
+          >
+            {view.title} {hasData && counts[name]}
+          </a>
+        ))}
       </nav>
       <Latest cluster={cluster} />
     </header>
@@ -163,21 +170,26 @@ function Badge({ count, text, tone }: BadgeProps): JSX.Element | null {
   );
 }
 
-/** Returns the current route. After navigation, focuses the new heading so that screen readers announce it. */
 function useRoute(): PageRoute {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const changed = (): void => setHash(location.hash);
     addEventListener('hashchange', changed);
+    changed();
     return () => removeEventListener('hashchange', changed);
   }, []);
-  const route = routeOf(hash);
+  return useMemo(() => routeOf(hash), [hash]);
+}
+
+/** Focuses the heading, which screen readers then announce, when the user's last step has replaced the view. */
+function useFocus(route: PageRoute, isUnlocked: boolean): void {
   const place = route.path.join('/');
-  const isFirst = useRef(true);
+  const before = useRef<string>(undefined);
   // `useEffect` would run a frame later, and could take the focus from a user who is already typing.
   useLayoutEffect(() => {
-    if (!isFirst.current) document.querySelector<HTMLElement>('main h1')?.focus();
-    isFirst.current = false;
-  }, [place]);
-  return route;
+    const isLost = document.activeElement === document.body;
+    if (before.current !== undefined && (before.current !== place || isLost))
+      document.querySelector<HTMLElement>('main h1')?.focus({ preventScroll: true });
+    before.current = place;
+  }, [route, isUnlocked]);
 }

@@ -16,7 +16,7 @@ import type { NodeSummary, ServiceOverview } from './summaries.ts';
 
 type Instances = ReadonlyMap<string, ShownInstance>;
 
-/** The maximum number of history entries that are kept, unless the user has loaded more. */
+/** When the page has more history entries than this, it drops the older half. */
 const stepsMax = 2_000;
 
 const none: Instances = new Map();
@@ -33,9 +33,10 @@ export class ShownCluster {
   readonly nodeRecords = new Map<string, ShownInstance>();
   /** The state of the partitions, by the lower-case name of their service. */
   readonly partitions = new Map<string, PartitionCounts>();
-  /** The history, oldest entry first. */
+  /** The latest history entries, oldest first. */
   steps: readonly ShownStep[] = [];
-  #stepsMax = stepsMax;
+  /** Counts how often `steps` has lost entries. What was fetched from the journal must then be fetched again. */
+  gaps = 0;
   /** Names that differ only in letter case are one service. */
   readonly #byService = new Map<string, Map<string, ShownInstance>>();
   readonly #byNode = new Map<string, Map<string, ShownInstance>>();
@@ -105,20 +106,16 @@ export class ShownCluster {
     });
   }
 
-  /** Prepends older history entries. */
-  addOlder(steps: readonly ShownStep[]): void {
-    const first = this.steps[0]?.index ?? Infinity;
-    this.steps = [...steps.filter(({ index }) => index < first), ...this.steps];
-    this.#stepsMax = Math.max(stepsMax, this.steps.length);
-  }
-
   #tell(steps: readonly ShownStep[]): void {
     const last = this.steps.at(-1)?.index ?? 0;
     const news = steps.filter(({ index }) => index > last);
-    if (news.length > 0) this.steps = [...this.steps, ...news].slice(-this.#stepsMax);
+    if (news.length > 0) this.steps = [...this.steps, ...news];
+    if (this.steps.length <= stepsMax) return;
+    this.steps = this.steps.slice(-stepsMax / 2);
+    this.gaps += 1;
   }
 
-  #begin({ observer, release = '', datacenter, steps: [first] }: AllMessage): void {
+  #begin({ observer, release, datacenter, steps: [first] }: AllMessage): void {
     this.observer = observer;
     this.release = release;
     this.datacenter = datacenter;
@@ -128,7 +125,9 @@ export class ShownCluster {
     this.#nodeSummaries.clear();
     // Keep the known history only if the new entries overlap it. They do not after an agent restart or a long gap.
     const goesOn = this.steps.some(({ index, at }) => index === first?.index && at === first.at);
-    if (!goesOn) this.steps = [];
+    if (goesOn) return;
+    this.steps = [];
+    this.gaps += 1;
   }
 
   #add(instance: ShownInstance): void {

@@ -12,17 +12,24 @@ export function setToken(token: string): void {
 
 function headers(): Record<string, string> {
   const token = sessionStorage.getItem(tokenKey) ?? '';
+  // No header can carry other characters, so the agent cannot accept such a token.
+  if (/[^ -~\u00A0-\u00FF]/.test(token)) throw new Refused(403, '');
   return token === '' ? {} : { 'X-Consul-Token': token };
 }
 
 /** An error response from the agent. `message` is the response body. */
-export class Refused extends Error {
+class Refused extends Error {
   readonly status: number;
 
   constructor(status: number, text: string) {
     super(text || `The agent answered ${status}`);
     this.status = status;
   }
+}
+
+/** Says why a request has failed. The browser's own messages, such as "Failed to fetch", do not help. */
+export function reasonOf(error: unknown): string {
+  return error instanceof Refused ? error.message : 'The agent cannot be reached.';
 }
 
 async function request(path: string, signal: AbortSignal): Promise<Response> {
@@ -54,8 +61,12 @@ export interface Listener {
 
 const retryMsMin = 500;
 const retryMsMax = 10_000;
-/** How often a hidden tab fetches updates, to refresh the number of problems in its title. */
-const hiddenMs = 60_000;
+/** How often a hidden tab fetches data. It does so to refresh the number of problems in its title. */
+export const hiddenMs = 60_000;
+/** After this much silence, the page says that its data is old. */
+const silentMs = beatMs * 2.5;
+/** After this much silence, the page connects again. A slow agent gets that long to send the full state. */
+const brokenMs = 30_000;
 
 /**
  * Streams updates until `signal` aborts or the agent demands a token. A hidden tab closes its connection, because
@@ -65,11 +76,13 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
   let retryMs = retryMsMin;
   while (!signal.aborted) {
     try {
-      const end = await readLines(signal, (line) => {
+      const heard = (line: string): void => {
         message(JSON.parse(line) as LiveMessage); // The agent and this page are of one version.
         state({ kind: 'live' });
         retryMs = retryMsMin;
-      });
+      };
+      const silent = (): void => state({ kind: 'lost', reason: 'The agent does not answer.' });
+      const end = await readLines(signal, heard, silent);
       if (end === 'hidden') {
         await pause(hiddenMs, signal);
         continue;
@@ -78,11 +91,11 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof Refused && (error.status === 401 || error.status === 403)) {
-        state({ kind: 'locked', isWrong: error.status === 403 });
+        state({ kind: 'locked', isWrong: sessionStorage.getItem(tokenKey) !== null });
+        sessionStorage.removeItem(tokenKey);
         return;
       }
-      const reason = error instanceof Refused ? error.message : 'The agent cannot be reached.';
-      state({ kind: 'lost', reason });
+      state({ kind: 'lost', reason: reasonOf(error) });
     }
     await pause(retryMs, signal);
     retryMs = Math.min(retryMsMax, retryMs * 2);
@@ -92,7 +105,11 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
 /** Why the stream of updates stopped: the agent ended it, or the tab was hidden. */
 type StreamEnd = 'ended' | 'hidden';
 
-async function readLines(signal: AbortSignal, tell: (line: string) => void): Promise<StreamEnd> {
+async function readLines(
+  signal: AbortSignal,
+  tell: (line: string) => void,
+  silent: () => void,
+): Promise<StreamEnd> {
   const over = new AbortController();
   const stop = (): void => over.abort();
   let isAnswered = false;
@@ -104,7 +121,8 @@ async function readLines(signal: AbortSignal, tell: (line: string) => void): Pro
   };
   signal.addEventListener('abort', stop);
   document.addEventListener('visibilitychange', hide);
-  let timer = setTimeout(stop, beatMs * 3);
+  const watch = () => [setTimeout(silent, silentMs), setTimeout(stop, brokenMs)];
+  let timers = watch();
   try {
     const { body } = await request('live', over.signal);
     const reader = (body as ReadableStream<Uint8Array>).getReader(); // It is only missing for HEAD.
@@ -113,8 +131,8 @@ async function readLines(signal: AbortSignal, tell: (line: string) => void): Pro
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return 'ended';
-      clearTimeout(timer);
-      timer = setTimeout(stop, beatMs * 3);
+      timers.forEach(clearTimeout);
+      timers = watch();
       const text = decoder.decode(value, { stream: true });
       // The first line is long and arrives in many chunks, so do not split the buffer before a line is complete.
       if (!text.includes('\n')) {
@@ -131,14 +149,14 @@ async function readLines(signal: AbortSignal, tell: (line: string) => void): Pro
     if (isHidden) return 'hidden';
     throw error;
   } finally {
-    clearTimeout(timer);
+    timers.forEach(clearTimeout);
     signal.removeEventListener('abort', stop);
     document.removeEventListener('visibilitychange', hide);
   }
 }
 
 /** Waits for `ms`. Resolves early if the tab's visibility changes or `signal` aborts. */
-function pause(ms: number, signal: AbortSignal): Promise<void> {
+export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       clearTimeout(timer);

@@ -8,7 +8,7 @@ import type { ShownCluster } from './cluster.ts';
 import { labelsFor } from './labels.ts';
 import { layOut } from './lay-out.ts';
 import type { Placed, MapRing } from './lay-out.ts';
-import { Mark, Rows, search, Search, wordsOf } from './parts.tsx';
+import { Mark, Progress, Rows, search, Search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
@@ -21,49 +21,52 @@ const none: readonly ShownPlace[] = [];
 
 export function Distances({ cluster, route }: ViewProps): JSX.Element {
   const from = route.query.get('from') ?? cluster.observer;
-  const { value = none, error } = useAnswer<readonly ShownPlace[]>('places', {}, againMs);
+  const loaded = useAnswer<readonly ShownPlace[]>('places', {}, againMs, cluster.gaps);
+  const { value = none } = loaded;
   const { placed, rings } = useMemo(() => layOut(value, from), [value, from]);
   const there = placed.filter(({ name }) => isThere(cluster, name));
   const found = search(there, wordsOf(route), ({ name, rttMs }) =>
     [cluster.nodes.get(name)?.status, name, rttText(rttMs)].join(' '),
   );
+  const lack = value.some(({ name }) => name === from)
+    ? 'No other node has a coordinate yet.'
+    : `${cluster.observer} knows no coordinate of ${from}.`;
   return (
     <>
       <div class="bar">
         <h1 tabIndex={-1}>Round trips from {from}</h1>
         <Search route={route} label="Search by name, status or round trip" />
       </div>
-      {error !== undefined && <p class="banner warn">{error}</p>}
+      <Progress loaded={loaded} of="the round trips" />
       <p class="sum">Estimated by network coordinates, which take some minutes to settle.</p>
-      <div class="map">
-        <Circles found={found} rings={rings} cluster={cluster} />
-        <div>
-          <Rows
-            items={found}
-            columns={['Status', 'Node', 'Round trip', 'Centre']}
-            caption={`Round trips from ${from}, the nearest first`}
-            none={
-              there.length === 0
-                ? 'No other node has a coordinate yet.'
-                : 'No node matches the search.'
-            }
-            row={({ name, rttMs }) => (
-              <tr key={name}>
-                <td class="status">
-                  <Mark is={cluster.nodes.get(name)?.status ?? 'none'} />
-                </td>
-                <th scope="row">
-                  <a href={linkTo(['nodes', name])}>{name}</a>
-                </th>
-                <td class="value">{rttText(rttMs)}</td>
-                <td class="value">
-                  <a href={linkTo(['map'], { from: name })}>from here</a>
-                </td>
-              </tr>
-            )}
-          />
+      {loaded.value !== undefined && (
+        <div class="map">
+          <Circles found={found} rings={rings} cluster={cluster} />
+          <div>
+            <Rows
+              route={route}
+              items={found}
+              columns={['Status', 'Node', 'Round trip', 'Centre']}
+              caption={`Round trips from ${from}, the nearest first`}
+              none={there.length === 0 ? lack : 'No node matches the search.'}
+              row={({ name, rttMs }) => (
+                <tr key={name}>
+                  <td class="status">
+                    <Mark is={cluster.nodes.get(name)?.status ?? 'none'} />
+                  </td>
+                  <th scope="row">
+                    <a href={linkTo(['nodes', name])}>{name}</a>
+                  </th>
+                  <td class="value">{rttText(rttMs)}</td>
+                  <td class="value">
+                    <a href={linkTo(['map'], { from: name })}>from here</a>
+                  </td>
+                </tr>
+              )}
+            />
+          </div>
         </div>
-      </div>
+      )}
     </>
   );
 }

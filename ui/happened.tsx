@@ -1,51 +1,75 @@
 /** The history view: each status change with its cause, newest first. */
 
 import type { JSX } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 
-import type { ShownStep } from '../src/ports/ui/protocol.ts';
-import type { ShownCluster } from './cluster.ts';
-import { ask } from './connection.ts';
-import { Mark, search, Search, When, whenText, wordsOf } from './parts.tsx';
+import { historyMax } from '../src/ports/ui/protocol.ts';
+import type { ShownHistory, ShownStep } from '../src/ports/ui/protocol.ts';
+import {
+  countText,
+  HistoryStart,
+  Mark,
+  More,
+  Progress,
+  rowsOf,
+  search,
+  Search,
+  When,
+  whenText,
+  wordsOf,
+} from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
+import { useAnswer } from './use-answer.ts';
 
 export function Happened({ cluster, route }: ViewProps): JSX.Element {
-  const words = wordsOf(route);
-  const showOlder = useOlder(cluster);
-  const found = search(cluster.steps, words, ({ at, status, name, text }) =>
-    [whenText(at, cluster.now()), status, name, text].join(' '),
-  );
+  const node = route.query.get('node');
   return (
     <>
       <div class="bar">
-        <h1 tabIndex={-1}>History</h1>
+        <h1 tabIndex={-1}>History{node !== null && ` of ${node}`}</h1>
         <Search route={route} label="Search by node, status or words" />
       </div>
-      <Steps steps={found} now={cluster.now()} />
-      {showOlder !== undefined && (
-        <button type="button" class="more" onClick={showOlder}>
-          Show older
-        </button>
-      )}
+      <Steps key={cluster.gaps} cluster={cluster} route={route} />
     </>
   );
 }
 
-interface StepsProps {
-  /** Oldest entry first. */
-  readonly steps: readonly ShownStep[];
-  readonly now: number;
-}
-
-export function Steps({ steps, now }: StepsProps): JSX.Element {
-  if (steps.length === 0) return <p class="none">No history entries.</p>;
+/** Fetches the history once, and continues it with the live entries. After a gap in those, it must start anew. */
+function Steps({ cluster, route }: ViewProps): JSX.Element {
+  const node = route.query.get('node');
+  const loaded = useAnswer<ShownHistory>('steps', node === null ? {} : { node }, 0);
+  const { value } = loaded;
+  const fetched = value?.steps ?? [];
+  const last = fetched.at(-1)?.index ?? 0;
+  const live = cluster.steps.filter(({ index, name }) => index > last && name === (node ?? name));
+  const now = cluster.now();
+  const words = wordsOf(route);
+  const found = search([...fetched, ...live], words, ({ at, status, name, text }) =>
+    [whenText(at, now), status, name, text].join(' '),
+  );
+  const none = words.length === 0 ? 'No history entries. ' : 'No entry matches the search. ';
   return (
-    <ol class="steps">
-      {steps.toReversed().map((step) => (
-        <Step key={step.index} step={step} now={now} />
-      ))}
-    </ol>
+    <>
+      <ol class="steps">
+        {found
+          .slice(-rowsOf(route))
+          .toReversed()
+          .map((step) => (
+            <Step key={step.index} step={step} now={now} />
+          ))}
+      </ol>
+      <More route={route} total={found.length} />
+      <Progress loaded={loaded} of="the older entries" />
+      {value !== undefined && (
+        <p class="none">
+          {found.length === 0 && none}
+          {fetched.length === historyMax &&
+            `Only the latest ${countText(historyMax)} entries are loaded. `}
+          <HistoryStart at={value.beginsAt} now={now} />
+        </p>
+      )}
+    </>
   );
 }
 
@@ -72,28 +96,4 @@ function Step({ step, now }: StepProps): JSX.Element {
       </li>
     );
   }, [step, today]);
-}
-
-/** Returns a function that loads older history entries, or `undefined` if there are none. */
-function useOlder(cluster: ShownCluster): (() => void) | undefined {
-  const [isAll, setIsAll] = useState(false);
-  const [isAsked, setIsAsked] = useState(false);
-  const before = cluster.steps[0]?.index ?? 0;
-  useEffect(() => {
-    if (!isAsked) return undefined;
-    const over = new AbortController();
-    const got = (steps: readonly ShownStep[]): void => {
-      cluster.addOlder(steps);
-      setIsAll(steps.length === 0);
-      setIsAsked(false);
-    };
-    // No error is shown here, because the connection banner already reports an unreachable agent.
-    const failed = (): void => setIsAsked(false);
-    void ask<readonly ShownStep[]>('steps', { before: String(before) }, over.signal).then(
-      got,
-      failed,
-    );
-    return () => over.abort();
-  }, [isAsked]);
-  return isAll || before <= 1 ? undefined : () => setIsAsked(true);
 }

@@ -15,3 +15,12 @@ addEventListener('keydown', (event) => {
   event.preventDefault();
   document.querySelector<HTMLElement>('input[type=search]')?.focus();
 });
+
+// Back returns to where the user left a view. The browser cannot do that, because the view may have to load first.
+history.scrollRestoration = 'manual';
+addEventListener('click', () => history.replaceState(scrollY, ''), { capture: true });
+addEventListener('popstate', ({ state }) => {
+  const top = Number(state);
+  document.body.style.minHeight = `${top + innerHeight}px`;
+  scrollTo({ top });
+});

@@ -9,8 +9,18 @@ import {
 } from '../src/model/services/service-summary.ts';
 import type { ShownInstance, ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
-import { Outputs, useOutputs } from './outputs.tsx';
-import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
+import { LastResults, Outputs, useOutputs } from './outputs.tsx';
+import {
+  HistoryStart,
+  Mark,
+  Progress,
+  Rows,
+  search,
+  Search,
+  Tags,
+  When,
+  wordsOf,
+} from './parts.tsx';
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
 import type { ViewProps } from './services.tsx';
@@ -45,20 +55,24 @@ interface OfNodeProps {
 }
 
 function NodeChecks({ own }: { readonly own: ShownInstance }): JSX.Element {
-  const loaded = useOutputs(own, own.checks.length > 0);
   return (
     <>
       <h2>Checks of the node</h2>
       {own.mode === 'maintenance' && <p>It is {troubleOf(own)}</p>}
-      {own.checks.length > 0 && <Outputs instance={own} loaded={loaded} />}
+      {own.checks.length > 0 &&
+        (own.nodeStatus === 'failed' ? <LastResults instance={own} /> : <NodeOutputs own={own} />)}
     </>
   );
+}
+
+function NodeOutputs({ own }: { readonly own: ShownInstance }): JSX.Element {
+  return <Outputs instance={own} loaded={useOutputs(own)} />;
 }
 
 function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.Element {
   const all = cluster.instancesOn(name);
   const found = search(all, wordsOf(route), (one) =>
-    [instanceStatusOf(one), one.service, one.address, troubleOf(one)].join(' '),
+    [instanceStatusOf(one), one.service, one.id, one.address, troubleOf(one)].join(' '),
   );
   return (
     <>
@@ -67,6 +81,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
         {all.length > 0 && <Search route={route} label="Search by name, address or status" />}
       </div>
       <Rows
+        route={route}
         items={found.toSorted(worstInstanceFirst)}
         columns={['Status', 'Service', 'Address', 'Trouble']}
         caption={`Services of ${name}`}
@@ -78,6 +93,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
             </td>
             <th scope="row">
               <a href={linkTo(['services', instance.service])}>{instance.service}</a>
+              {instance.id !== instance.service && <span class="also"> {instance.id}</span>}
             </th>
             <td class="address">{instance.address}</td>
             <td class="trouble">{troubleOf(instance)}</td>
@@ -91,15 +107,22 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
 function Why({ name, cluster }: OfNodeProps): JSX.Element {
   const node = cluster.nodes.get(name);
   const latest = cluster.steps.findLast((step) => step.name === name)?.index;
-  const { value } = useAnswer<ShownReasons>('why', { node: name }, 0, latest);
-  const { steps = [], remark = '' } = value ?? {};
+  const loaded = useAnswer<ShownReasons>('why', { node: name }, 0, `${cluster.gaps} ${latest}`);
+  const progress = <Progress loaded={loaded} of="the reasons" />;
+  if (loaded.value === undefined) return progress;
+  const { steps, remark, beginsAt } = loaded.value;
   if (node === undefined && steps.length === 0) {
-    const text = `${cluster.observer} has never heard of a node with this name.`;
-    return <p class="none">{value === undefined ? '' : text}</p>;
+    return (
+      <p class="none">
+        {cluster.observer} knows no node with this name.{' '}
+        <HistoryStart at={beginsAt} now={cluster.now()} />
+      </p>
+    );
   }
   return (
     <>
       <h2>Why it {node === undefined ? 'is no member any more' : `counts as ${node.status}`}</h2>
+      {progress}
       <ol class="why">
         {steps.map(({ at, text }) => (
           <li key={`${at} ${text}`}>
@@ -108,7 +131,7 @@ function Why({ name, cluster }: OfNodeProps): JSX.Element {
         ))}
       </ol>
       <p class="also">
-        {remark} <a href={linkTo(['history'], { q: name })}>All that happened to it</a>
+        {remark} <a href={linkTo(['history'], { node: name })}>All that happened to it</a>
       </p>
     </>
   );

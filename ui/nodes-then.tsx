@@ -1,10 +1,22 @@
 /** Shows the nodes as they were at an earlier time, next to their current status. */
 
 import type { JSX } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 
-import type { ShownStep, ShownThen } from '../src/ports/ui/protocol.ts';
-import { Mark, Rows, search, Search, When, whenText, wordsOf } from './parts.tsx';
-import { linkTo } from './route.ts';
+import type { NodeThen, ShownThen } from '../src/ports/ui/protocol.ts';
+import {
+  HistoryStart,
+  Mark,
+  Progress,
+  Rows,
+  search,
+  Search,
+  When,
+  whenText,
+  wordsOf,
+} from './parts.tsx';
+import { linkTo, linkWith } from './route.ts';
+import type { PageRoute } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
 
@@ -13,41 +25,69 @@ interface ThenProps extends ViewProps {
 }
 
 export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
-  const words = wordsOf(route);
-  const { value, error } = useAnswer<readonly ShownThen[]>('at', { time: String(at) }, 0);
-  const nowOf = (name: string): string => cluster.nodes.get(name)?.status ?? 'reaped';
-  const found = search(value ?? [], words, ({ status, name, address, since }) => {
-    const present = status === nowOf(name) ? 'same' : nowOf(name);
-    return [status, name, address, whenText(since, cluster.now()), present].join(' ');
-  });
-  const changed = found.filter(({ name, status }) => status !== nowOf(name)).length;
-  const known = new Set(value?.map(({ name }) => name));
-  const later = [...cluster.nodes.keys()].filter((name) => !known.has(name)).length;
+  const { steps, gaps } = cluster;
+  // Only an entry up to that time changes the answer, and the first entry after it.
+  const cause = `${gaps} ${(steps.find((step) => step.at > at) ?? steps.at(-1))?.index}`;
+  const loaded = useAnswer<ShownThen>('then', { time: String(at) }, 0, cause);
+  const { value } = loaded;
   return (
     <>
       <div class="bar">
         <h1 tabIndex={-1}>
           Nodes at <When at={at} now={cluster.now()} />
         </h1>
-        <TimeInput at={at} label="Time" />
-        <Neighbours at={at} steps={cluster.steps} />
-        <a href={linkTo(['nodes'])}>Now</a>
+        <TimeInput route={route} at={at} label="Time" />
+        <Neighbour route={route} at={value?.previous} text="Previous change" />
+        <Neighbour route={route} at={value?.next} text="Next change" />
+        <a href={linkWith(route, 'at', '')}>Now</a>
         <Search route={route} label="Search by name, address or status" />
       </div>
-      {error === undefined ? (
-        <p class="sum">
-          {found.length} nodes,{' '}
-          {changed === 0 ? 'none changed since then' : `${changed} changed since then`}
-          {value !== undefined && later > 0 && `; ${later} came later`}
-        </p>
-      ) : (
-        <p class="banner warn">{error}</p>
-      )}
+      <Progress loaded={loaded} of="the nodes" />
+      {value !== undefined && <Table cluster={cluster} route={route} at={at} then={value} />}
+    </>
+  );
+}
+
+/** The page knows the agent's clock only this well. */
+const clockErrorMs = 5_000;
+
+function Table({
+  cluster,
+  route,
+  at,
+  then,
+}: ThenProps & { readonly then: ShownThen }): JSX.Element {
+  const { nodes, beginsAt } = then;
+  const now = cluster.now();
+  if (at > now + clockErrorMs) return <p class="none">That time has not come yet.</p>;
+  if (at < beginsAt) {
+    return (
+      <p class="none">
+        <HistoryStart at={beginsAt} now={now} /> It knows nothing of the time before.
+      </p>
+    );
+  }
+  const nowOf = (name: string): string => cluster.nodes.get(name)?.status ?? 'reaped';
+  const found = search(nodes, wordsOf(route), ({ status, name, address, since }) => {
+    const present = status === nowOf(name) ? 'same' : nowOf(name);
+    return [status, name, address, whenText(since, now), present].join(' ');
+  });
+  const changed = nodes.filter(({ name, status }) => status !== nowOf(name)).length;
+  const known = new Set(nodes.map(({ name }) => name));
+  const later = [...cluster.nodes.keys()].filter((name) => !known.has(name)).length;
+  return (
+    <>
+      <p class="sum">
+        {nodes.length} {nodes.length === 1 ? 'node' : 'nodes'}, {changed || 'none'} changed since
+        then
+        {later > 0 && `; ${later} came later`}
+      </p>
       <Rows
+        route={route}
         items={found.toSorted(worstFirst)}
         columns={['Status', 'Node', 'Address', 'Since', 'Now']}
         caption="Nodes at that time, the worst first"
-        none={value === undefined ? '' : 'No node matches the search.'}
+        none="No node matches the search."
         row={({ name, address, status, since }) => (
           <tr key={name}>
             <td class="status">
@@ -72,45 +112,51 @@ export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
 
 const order = ['failed', 'suspect', 'leaving', 'alive', 'left'];
 
-function worstFirst(a: ShownThen, b: ShownThen): number {
+function worstFirst(a: NodeThen, b: NodeThen): number {
   return order.indexOf(a.status) - order.indexOf(b.status) || (a.name < b.name ? -1 : 1);
 }
 
-/** Links to the previous and the next status change, for stepping through the history. */
-function Neighbours({ at, steps }: { readonly at: number; readonly steps: readonly ShownStep[] }) {
-  const before = steps.findLast((step) => step.at < at);
-  const after = steps.find((step) => step.at > at);
+interface NeighbourProps {
+  readonly route: PageRoute;
+  readonly at: number | undefined;
+  readonly text: string;
+}
+
+/** Links to another time. Without one it leads nowhere, but stays, so that it keeps the focus. */
+function Neighbour({ route, at, text }: NeighbourProps): JSX.Element {
+  const href = at === undefined ? location.hash : linkWith(route, 'at', String(at));
   return (
-    <>
-      {before !== undefined && (
-        <a href={linkTo(['nodes'], { at: String(before.at) })}>Previous change</a>
-      )}
-      {after !== undefined && <a href={linkTo(['nodes'], { at: String(after.at) })}>Next change</a>}
-    </>
+    <a href={href} aria-disabled={at === undefined}>
+      {text}
+    </a>
   );
 }
 
 interface TimeInputProps {
-  /** The selected time, or `undefined` for the present. */
-  readonly at: number | undefined;
+  readonly route: PageRoute;
+  readonly at: number;
   readonly label: string;
 }
 
-/** An input field that navigates to the nodes at the chosen time. */
-export function TimeInput({ at, label }: TimeInputProps): JSX.Element {
+/** A form that leads to the nodes at another time. It waits for Enter, because each digit already gives a time. */
+export function TimeInput({ route, at, label }: TimeInputProps): JSX.Element {
+  const input = useRef<HTMLInputElement>(null);
+  // With the attribute `value`, each update of the page would undo what the user has typed.
+  useLayoutEffect(() => {
+    if (input.current !== null) input.current.value = localText(at);
+  }, [at]);
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    location.hash = linkWith(route, 'at', String(Date.parse(input.current?.value ?? '')));
+  };
+  // Without `max`, the year takes six digits before the cursor moves on.
   return (
-    <label class="time">
-      {label}{' '}
-      <input
-        type="datetime-local"
-        step="1"
-        value={at === undefined ? '' : localText(at)}
-        onChange={({ currentTarget: { value } }) => {
-          const chosen = new Date(value).getTime();
-          if (Number.isFinite(chosen)) location.hash = linkTo(['nodes'], { at: String(chosen) });
-        }}
-      />
-    </label>
+    <form class="time" onSubmit={submit}>
+      <label>
+        {label} <input ref={input} type="datetime-local" step="1" max="9999-12-31T23:59" required />
+      </label>{' '}
+      <button type="submit">Show</button>
+    </form>
   );
 }
 

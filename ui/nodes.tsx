@@ -1,7 +1,7 @@
 /** The nodes of the cluster, the worst first. */
 
 import type { JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 
 import { NodesThen, TimeInput } from './nodes-then.tsx';
 import { Mark, Rows, search, Search, Tags, When, whenText, wordsOf } from './parts.tsx';
@@ -29,15 +29,17 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
         ' ',
       ),
   );
+  const [openedAt] = useState(now);
   const age = ({ node }: NodeSummary): number => Number(hasFailedLongAgo(node, now));
   return (
     <>
       <div class="bar">
         <h1 tabIndex={-1}>Nodes</h1>
-        <TimeInput at={undefined} label="As they were at" />
+        <TimeInput route={route} at={openedAt} label="As they were at" />
         <Search route={route} label="Search by name, address, tag or status" />
       </div>
       <Rows
+        route={route}
         items={found.toSorted((a, b) => age(a) - age(b) || worstNodeFirst(a, b))}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { changesText } from '../src/model/services/status-history.ts';
 import type { OutputsAnswer, StatusChange } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
-import { Mark, When } from './parts.tsx';
+import { Mark, Progress, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';
 import type { Loaded } from './use-answer.ts';
 
@@ -14,11 +14,15 @@ const againMs = 5_000;
 
 const changesShown = 5;
 
-/** Polls the owner of an instance while `isWanted`. A failed node is not asked. */
-export function useOutputs(instance: ShownInstance, isWanted: boolean): Loaded<OutputsAnswer> {
-  const { node, id, checks, nodeStatus } = instance;
-  const path = isWanted && nodeStatus !== 'failed' ? 'outputs' : undefined;
-  return useAnswer(path, { node, id, history: '' }, againMs, checks);
+/** Polls the owner of an instance. */
+export function useOutputs({ node, id, checks }: ShownInstance): Loaded<OutputsAnswer> {
+  return useAnswer('outputs', { node, id }, againMs, checks);
+}
+
+/** Names a check. Summaries and commands call it by `name`, so that stands beside the title. */
+export function checkText({ checks }: ShownInstance, name: string): string {
+  const title = checks.find((check) => check.name === name)?.title ?? name;
+  return title === name ? name : `${title} (${name})`;
 }
 
 interface OutputsProps {
@@ -26,55 +30,59 @@ interface OutputsProps {
   readonly loaded: Loaded<OutputsAnswer>;
 }
 
-export function Outputs({ instance, loaded }: OutputsProps): JSX.Element {
-  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} loaded={loaded} />;
+/** The checks of an instance whose node has failed, and so cannot be asked. */
+export function LastResults({ instance }: Pick<OutputsProps, 'instance'>): JSX.Element {
   return (
     <ul class="outputs">
       {instance.checks.map(({ name, status }) => (
         <li key={name}>
-          <Mark is="unknown" /> {name} <span class="also">was {status} before the node failed</span>
+          <Mark is="unknown" /> {checkText(instance, name)}{' '}
+          <span class="also">was {status} before the node failed</span>
         </li>
       ))}
     </ul>
   );
 }
 
-function LiveOutputs({ instance: { checks }, loaded }: OutputsProps): JSX.Element {
-  const { value, error } = loaded;
+export function Outputs({ instance, loaded }: OutputsProps): JSX.Element {
+  const { value } = loaded;
+  const progress = <Progress loaded={loaded} of="the outputs" />;
   if (value === undefined) {
-    // Until the outputs arrive, show the name and status of each check.
-    const known = checks.map(({ name, status }) => (
+    const known = instance.checks.map(({ name, status }) => (
       <li key={name}>
-        <Mark is={status} /> {name}
+        <Mark is={status} /> {checkText(instance, name)}
       </li>
     ));
     return (
       <>
         <ul class="outputs">{known}</ul>
-        {error !== undefined && <p class="also">Could not fetch the outputs: {error}</p>}
+        {progress}
       </>
     );
   }
   return (
-    <ul class="outputs">
-      {value.outputs.map(({ name, status, kind, output, ranAt, tookMs }, index) => (
-        <li key={name}>
-          <Mark is={status} /> {name}
-          <span class="also">
-            {' '}
-            {kind}
-            {ranAt !== undefined && (
-              <>
-                , {kind === 'ttl' ? 'reported' : 'ran'} at <When at={ranAt} now={Date.now()} />
-                {kind !== 'ttl' && ` for ${Math.round(tookMs)} ms`}
-              </>
-            )}
-          </span>
-          {output !== '' && <pre>{output}</pre>}
-          <Changes changes={value.history?.changes[index] ?? []} loadedAt={loaded.at} />
-        </li>
-      ))}
-    </ul>
+    <>
+      <ul class="outputs">
+        {value.outputs.map(({ name, status, kind, output, ranAt, tookMs }, index) => (
+          <li key={name}>
+            <Mark is={status} /> {checkText(instance, name)}
+            <span class="also">
+              {' '}
+              {kind}
+              {ranAt !== undefined && (
+                <>
+                  , {kind === 'ttl' ? 'reported' : 'ran'} at <When at={ranAt} now={Date.now()} />
+                  {kind !== 'ttl' && ` for ${Math.round(tookMs)} ms`}
+                </>
+              )}
+            </span>
+            {output !== '' && <pre>{output}</pre>}
+            <Changes changes={value.history?.changes[index] ?? []} loadedAt={loaded.at} />
+          </li>
+        ))}
+      </ul>
+      {progress}
+    </>
   );
 }
 

@@ -9,8 +9,9 @@ import type {
   PartitionServer,
   PartitionStatus,
 } from '../src/model/services/partition-status.ts';
-import { Mark, Rows, search } from './parts.tsx';
+import { Mark, Progress, Rows, search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
+import type { PageRoute } from './route.ts';
 import { placeOf } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
 
@@ -18,11 +19,10 @@ interface PartitionsProps {
   readonly service: string;
   /** The agent sends a new object after each change of the service. */
   readonly counts: PartitionCounts;
-  /** The words in the search box. */
-  readonly words: readonly string[];
+  readonly route: PageRoute;
 }
 
-/** `counts` is not enough: a freeze leaves it as it is, and a hidden tab or a failed request misses a change. */
+/** `counts` is not enough: a freeze leaves it as it is. */
 const againMs = 2_000;
 
 /** What a server does with a partition. The first that applies is shown. */
@@ -35,27 +35,23 @@ const roleTexts = {
   stored: 'on disk',
 };
 
-export function Partitions({ service, counts, words }: PartitionsProps): JSX.Element {
-  const { value: status, error } = useAnswer<PartitionStatus | null>(
-    'partitions',
-    { service },
-    againMs,
-    counts,
-  );
+export function Partitions({ service, counts, route }: PartitionsProps): JSX.Element {
+  const loaded = useAnswer<PartitionStatus | null>('partitions', { service }, againMs, counts);
   return (
     <section class="partitions">
       <h2>Partitions</h2>
-      {error !== undefined && <p class="none">{error}</p>}
-      {status && <Details status={status} words={words} />}
+      <Progress loaded={loaded} of="the partitions" />
+      {loaded.value && <Details status={loaded.value} route={route} />}
     </section>
   );
 }
 
-interface DetailsProps extends Pick<PartitionsProps, 'words'> {
+interface DetailsProps extends Pick<PartitionsProps, 'route'> {
   readonly status: PartitionStatus;
 }
 
-function Details({ status, words }: DetailsProps): JSX.Element {
+function Details({ status, route }: DetailsProps): JSX.Element {
+  const words = wordsOf(route);
   const { service, count, copies, counts, servers, ignored } = status;
   const troubles = troublesOf(status);
   const rows = [
@@ -74,6 +70,7 @@ function Details({ status, words }: DetailsProps): JSX.Element {
         </p>
       ))}
       <Rows
+        route={route}
         items={search(rows, words, (server) =>
           server === null ? `Missing ${lackText(status)}` : serverText(server),
         )}
@@ -88,18 +85,10 @@ function Details({ status, words }: DetailsProps): JSX.Element {
           )
         }
       />
-      <p class="sum legend">
-        {roles.map((role) => (
-          <span key={role}>
-            <svg viewBox="0 0 1 4" preserveAspectRatio="none" aria-hidden="true">
-              <Cell role={role} at={0} />
-            </svg>{' '}
-            {roleTexts[role]}
-          </span>
-        ))}
-      </p>
+      <Legend />
       {troubles.length > 0 && (
         <Rows
+          route={route}
           items={search(troubles, words, ({ conditions, partitions, reason }) =>
             [...conditions, partitions.join(', '), reason].join(' '),
           )}
@@ -122,6 +111,21 @@ function Details({ status, words }: DetailsProps): JSX.Element {
         />
       )}
     </>
+  );
+}
+
+function Legend(): JSX.Element {
+  return (
+    <p class="sum legend">
+      {roles.map((role) => (
+        <span key={role}>
+          <svg viewBox="0 0 1 4" preserveAspectRatio="none" aria-hidden="true">
+            <Cell role={role} at={0} />
+          </svg>{' '}
+          {roleTexts[role]}
+        </span>
+      ))}
+    </p>
   );
 }
 

@@ -1,10 +1,10 @@
 /** Components and helpers that several views share. */
 
 import type { ComponentChildren, JSX } from 'preact';
-import { useState } from 'preact/hooks';
 
 import { replaceQuery } from './route.ts';
 import type { PageRoute } from './route.ts';
+import type { Loaded } from './use-answer.ts';
 
 /** The colour and symbol of each status. The symbols are for users who cannot tell the colours apart. */
 const tones: Readonly<Record<string, readonly [tone: string, sign: string]>> = {
@@ -84,7 +84,38 @@ export function Search({ route, label }: SearchProps): JSX.Element {
 /** The number of rows rendered at first, and added by each click on "Show more". */
 const rowsMax = 200;
 
+/** How many rows of each list the view shows. */
+export function rowsOf({ query }: PageRoute): number {
+  return Math.max(rowsMax, Math.floor(Number(query.get('rows'))) || 0);
+}
+
+interface MoreProps {
+  readonly route: PageRoute;
+  /** The length of the whole list. Its first rows stand right before the button. */
+  readonly total: number;
+}
+
+export function More({ route, total }: MoreProps): JSX.Element | null {
+  const shown = rowsOf(route);
+  if (total <= shown) return null;
+  const showMore = (button: HTMLElement): void => {
+    // The button moves away or disappears, so the keyboard goes on from the last row.
+    const last = button.previousElementSibling?.querySelector<HTMLElement>(
+      'tbody > tr:last-child, .steps > li:last-child',
+    );
+    last?.setAttribute('tabindex', '-1');
+    last?.focus();
+    replaceQuery(route, 'rows', String(shown + rowsMax));
+  };
+  return (
+    <button type="button" class="more" onClick={({ currentTarget }) => showMore(currentTarget)}>
+      Show {Math.min(rowsMax, total - shown)} more of {countText(total)}
+    </button>
+  );
+}
+
 interface RowsProps<T> {
+  readonly route: PageRoute;
   readonly items: readonly T[];
   readonly columns: readonly string[];
   readonly caption: string;
@@ -94,10 +125,8 @@ interface RowsProps<T> {
 }
 
 /** A table that renders only its first rows until the user asks for more, so it stays fast with thousands. */
-export function Rows<T>({ items, columns, caption, none, row }: RowsProps<T>): JSX.Element {
-  const [shown, setShown] = useState(rowsMax);
+export function Rows<T>({ route, items, columns, caption, none, row }: RowsProps<T>): JSX.Element {
   if (items.length === 0) return <p class="none">{none}</p>;
-  const more = Math.min(rowsMax, items.length - shown);
   return (
     <>
       <table>
@@ -111,13 +140,40 @@ export function Rows<T>({ items, columns, caption, none, row }: RowsProps<T>): J
             ))}
           </tr>
         </thead>
-        <tbody>{items.slice(0, shown).map(row)}</tbody>
+        <tbody>{items.slice(0, rowsOf(route)).map(row)}</tbody>
       </table>
-      {more > 0 && (
-        <button type="button" class="more" onClick={() => setShown(shown + rowsMax)}>
-          Show {more} more of {countText(items.length)}
-        </button>
-      )}
+      <More route={route} total={items.length} />
+    </>
+  );
+}
+
+interface ProgressProps {
+  readonly loaded: Loaded<unknown>;
+  /** What is loaded, such as `the history`. */
+  readonly of: string;
+}
+
+/** Says that data is still loading, or has failed to load. Otherwise an empty view would say that there is none. */
+export function Progress({ loaded: { value, error }, of }: ProgressProps): JSX.Element | null {
+  if (error === undefined) return value === undefined ? <p class="none">Loading {of} …</p> : null;
+  return (
+    <p class="banner warn">
+      Could not {value === undefined ? 'load' : 'refresh'} {of}: {error}
+    </p>
+  );
+}
+
+/** Says how far back the agent's journal goes. */
+export function HistoryStart({
+  at,
+  now,
+}: {
+  readonly at: number;
+  readonly now: number;
+}): JSX.Element {
+  return (
+    <>
+      This agent’s history begins at <When at={at} now={now} />.
     </>
   );
 }

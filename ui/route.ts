@@ -19,12 +19,17 @@ export function linkTo(
   return `#/${path.map(encodeURIComponent).join('/')}${search === '' ? '' : `?${search}`}`;
 }
 
-/** Sets one query parameter without adding an entry to the browser's history. */
-export function replaceQuery({ path, query }: PageRoute, name: string, value: string): void {
+/** The link to the same view with one query parameter changed. An empty `value` removes the parameter. */
+export function linkWith({ path, query }: PageRoute, name: string, value: string): string {
   const changed = Object.fromEntries(query);
   delete changed[name];
   if (value !== '') changed[name] = value;
-  history.replaceState(null, '', linkTo(path, changed));
+  return linkTo(path, changed);
+}
+
+/** Sets one query parameter without adding an entry to the browser's history. */
+export function replaceQuery(route: PageRoute, name: string, value: string): void {
+  history.replaceState(null, '', linkWith(route, name, value));
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
 

@@ -28,6 +28,7 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
         <Search route={route} label="Search by name, tag or status" />
       </div>
       <Rows
+        route={route}
         items={found.toSorted(byCondition)}
         columns={['Status', 'Service', 'Usable', 'Trouble', 'Tags']}
         caption="Services, the worst first"

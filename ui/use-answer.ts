@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 
-import { ask } from './connection.ts';
+import { ask, hiddenMs, pause, reasonOf } from './connection.ts';
 
 export interface Loaded<T> {
   /** The latest response, or `undefined` before the first. */
@@ -13,12 +13,16 @@ export interface Loaded<T> {
   readonly error: string | undefined;
 }
 
+export const unloaded: Loaded<never> = { value: undefined, at: 0, error: undefined };
+
+const retryMs = 2_000;
+
 /**
- * Fetches when `path`, `query` or `cause` changes, and every `againMs` while the tab is visible. An `againMs` of 0
- * disables polling. Without a `path`, nothing is fetched.
+ * Fetches when `path`, `query` or `cause` changes, after a failure, and every `againMs` unless that is 0. A hidden tab
+ * repeats its requests rarely, and at once when it is shown.
  */
 export function useAnswer<T>(
-  path: string | undefined,
+  path: string,
   query: Readonly<Record<string, string>>,
   againMs: number,
   cause?: unknown,
@@ -26,37 +30,27 @@ export function useAnswer<T>(
   const question = JSON.stringify([path, query]);
   const [loaded, setLoaded] = useState<Loaded<T> & { readonly question: string }>();
   useEffect(() => {
-    if (path === undefined) {
-      // The old answer would be outdated when the question returns.
-      setLoaded(undefined);
-      return undefined;
-    }
     const over = new AbortController();
     const { signal } = over;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const again = async (): Promise<void> => {
-      if (!document.hidden) {
+    const load = async (): Promise<void> => {
+      while (!signal.aborted) {
         try {
           const value = await ask<T>(path, query, signal);
           setLoaded({ value, at: Date.now(), error: undefined, question });
+          if (againMs === 0) return;
         } catch (error) {
           if (signal.aborted) return;
-          const reason = error instanceof Error ? error.message : String(error);
           setLoaded((before) => ({
-            value: before?.question === question ? before.value : undefined,
-            at: before?.at ?? 0,
-            error: reason,
+            ...(before?.question === question ? before : unloaded),
+            error: reasonOf(error),
             question,
           }));
         }
+        await pause(document.hidden ? hiddenMs : againMs || retryMs, signal);
       }
-      if (againMs > 0 && !signal.aborted) timer = setTimeout(() => void again(), againMs);
     };
-    void again();
-    return () => {
-      over.abort();
-      clearTimeout(timer);
-    };
+    void load();
+    return () => over.abort();
   }, [question, againMs, cause]);
-  return loaded?.question === question ? loaded : { value: undefined, at: 0, error: undefined };
+  return loaded?.question === question ? loaded : unloaded;
 }

@@ -139,9 +139,12 @@ function refreshedText(
   const { cause, incarnation } = fact;
   if (cause.kind !== 'refutation') return `It announced itself anew${heardText(cause, setting)}.`;
   const { accuser, claim } = cause;
-  const claimant = accuser === '' ? 'Somebody' : nameText(accuser, setting);
-  const claimed = claim === 'alive' ? 'something else of it' : `that it is ${claim}`;
-  return `${claimant} claimed ${claimed}; it refuted that itself, with incarnation ${incarnation}.`;
+  const { observer } = setting;
+  // A push/pull names no accuser, so the engine gives its own name.
+  const claimant = ['', observer].includes(accuser) ? 'Another node' : nameText(accuser, setting);
+  const claimed =
+    claim === 'alive' ? `something else of ${observer}` : `that ${observer} is ${claim}`;
+  return `${claimant} claimed ${claimed}. ${observer} refuted that, with incarnation ${incarnation}.`;
 }
 
 function suspectedText(cause: Cause, from: string, setting: Setting): string {

@@ -60,6 +60,14 @@ export class Timeline {
     return latest.toReversed();
   }
 
+  /** When a member got its status. Its record alone does not tell when it began to leave, or was forced to. */
+  sinceOf({ name, status, goneSince, nodeStateSince }: Member): number {
+    const narrator = this.#narrators.get(name);
+    return (
+      (narrator?.status === status ? narrator.since : undefined) ?? goneSince ?? nodeStateSince
+    );
+  }
+
   /** Forgets the past. This clean-up limits memory use when a web page shows the timeline for months. */
   #dropPast(entries: readonly JournalEntry[]): void {
     this.#book.forgetPast();

@@ -2,42 +2,35 @@
 
 import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
-import type { CheckOutput } from '../../model/services/service.ts';
-import type { OutputsAnswer } from '../../model/services/status-history.ts';
 import { Places } from './places.ts';
-import type { ShownReasons, ShownStep, ShownThen } from './protocol.ts';
+import { historyMax } from './protocol.ts';
+import type { NodeThen, ShownHistory, ShownReasons, ShownThen } from './protocol.ts';
 import { shownNode } from './shown.ts';
 import type { UiSources } from './ui-sources.ts';
 
 type DataRoute = (query: URLSearchParams) => Promise<unknown>;
 
-/** Maximum number of entries of the cluster's history in one response. */
-const stepsMax = 200;
-
 /** The routes, by their path below `data/`. If a route throws, the response is 400 with the error's message. */
 export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
   const places = new Places(sources);
   return new Map<string, DataRoute>([
-    ['outputs', (query) => outputsOf(query, sources)],
+    [
+      'outputs',
+      (query) =>
+        sources.registry.outputsWithHistory({
+          node: query.get('node') ?? '',
+          id: query.get('id') ?? '',
+        }),
+    ],
     ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
-    ['steps', async (query) => stepsBefore(query, sources)],
-    ['at', async (query) => membersAt(Number(query.get('time')), sources)],
+    ['steps', async (query) => historyOf(query.get('node'), sources)],
+    ['then', async (query) => clusterAt(Number(query.get('time')), sources)],
     [
       'partitions',
       async (query) => sources.registry.partitionStatus(query.get('service') ?? '') ?? null,
     ],
     ['places', () => places.read()],
   ]);
-}
-
-/** The latest outputs of an instance's checks, fetched from the node that offers the instance. */
-function outputsOf(
-  query: URLSearchParams,
-  { registry }: UiSources,
-): Promise<readonly CheckOutput[] | OutputsAnswer> {
-  const instance = { node: query.get('node') ?? '', id: query.get('id') ?? '' };
-  // A page that was loaded before the agent's upgrade expects the plain list.
-  return query.has('history') ? registry.outputsWithHistory(instance) : registry.outputs(instance);
 }
 
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {
@@ -48,22 +41,45 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
     ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier suspicions.`] : []),
     ...(gaps.includes('dropped') ? ['Earlier steps are no longer in the journal.'] : []),
   ];
-  return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
+  return {
+    beginsAt: journalStart(node),
+    steps: chain.map(({ at, text }) => ({ at, text })),
+    remark: remarks.join(' '),
+  };
 }
 
-/** The latest history entries, oldest first. The URL parameters `before` (an index) and `node` filter the entries. */
-function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
-  const before = Number(query.get('before') ?? Infinity);
-  const name = query.get('node');
+/** The whole history, or that of one node. The page searches it, because only the page knows how it shows times. */
+function historyOf(name: string | null, { node }: UiSources): ShownHistory {
   const steps = new Timeline(node.journal, node.name).read();
-  return steps
-    .filter((step) => step.index < before && (name === null || step.name === name))
-    .slice(-stepsMax);
+  return {
+    beginsAt: journalStart(node),
+    steps: steps.filter((step) => name === null || step.name === name).slice(-historyMax),
+  };
 }
 
-function membersAt(time: number, { node }: UiSources): readonly ShownThen[] {
+function clusterAt(time: number, sources: UiSources): ShownThen {
+  const { node } = sources;
+  const beginsAt = journalStart(node);
+  const steps = new Timeline(node.journal, node.name).read();
+  return {
+    beginsAt,
+    nodes: time < beginsAt ? [] : nodesAt(time, sources),
+    previous: steps.findLast(({ at }) => at < time)?.at,
+    next: steps.find(({ at }) => at > time)?.at,
+  };
+}
+
+function nodesAt(time: number, { node }: UiSources): readonly NodeThen[] {
+  const { base, entries } = node.journal;
+  const since = () => entries.filter(({ fact }) => fact.at <= time);
+  const timeline = new Timeline({ base, since }, node.name);
+  timeline.read(0);
   return [...node.at(time).values()].map((member) => {
-    const { name, address, status, since } = shownNode(member);
-    return { name, address, status, since };
+    const { tags: _tags, ...shown } = shownNode(member, timeline);
+    return shown;
   });
+}
+
+function journalStart(node: UiSources['node']): number {
+  return node.why(node.name).journalSince ?? node.journal.entries[0]?.fact.at ?? Date.now();
 }

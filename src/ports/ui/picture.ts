@@ -81,7 +81,7 @@ export class Picture {
       observer: node.name,
       release,
       datacenter,
-      nodes: [...node.members.values()].map(shownNode),
+      nodes: [...node.members.values()].map((member) => shownNode(member, this.#timeline)),
       instances: instances.map(shownInstance),
       partitions: this.#partitionsOf(this.#services),
       steps: this.#latest,
@@ -99,7 +99,9 @@ export class Picture {
     return {
       kind: 'changes',
       now: now(),
-      nodes: members.flatMap(([, member]) => (member === undefined ? [] : [shownNode(member)])),
+      nodes: members.flatMap(([, member]) =>
+        member === undefined ? [] : [shownNode(member, this.#timeline)],
+      ),
       goneNodes: members.flatMap(([name, member]) => (member === undefined ? [name] : [])),
       partitions: this.#partitionsOf([...this.#touchedServices]),
       ...this.#instanceChanges(),

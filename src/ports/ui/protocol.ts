@@ -64,8 +64,8 @@ export interface AllMessage {
   readonly now: number;
   /** The name of the node that reports this view of the cluster. */
   readonly observer: string;
-  /** The release of Folkmoot that this node runs. An agent before 0.14.0 sends none to a page that has stayed open. */
-  readonly release?: string;
+  /** The release of Folkmoot that this node runs. */
+  readonly release: string;
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
   readonly instances: readonly ShownInstance[];
@@ -94,15 +94,37 @@ export interface ChangesMessage {
 
 export type LiveMessage = AllMessage | ChangesMessage;
 
+/** An answer that comes from the journal. */
+interface FromJournal {
+  /** The journal knows nothing of the time before this. */
+  readonly beginsAt: number;
+}
+
+/** Maximum number of entries in a {@link ShownHistory}. It is twice as many as a journal holds by default. */
+export const historyMax = 20_000;
+
+export interface ShownHistory extends FromJournal {
+  /** The latest entries, oldest first. */
+  readonly steps: readonly ShownStep[];
+}
+
 /** Why a node has its status. */
-export interface ShownReasons {
+export interface ShownReasons extends FromJournal {
   readonly steps: readonly Pick<ShownStep, 'at' | 'text'>[];
   /** A note on what is missing from the node's history in `steps`; empty if nothing is missing. */
   readonly remark: string;
 }
 
 /** A node as it was at an earlier time. */
-export type ShownThen = Pick<ShownNode, 'name' | 'address' | 'status' | 'since'>;
+export type NodeThen = Omit<ShownNode, 'tags'>;
+
+/** The cluster at an earlier time. */
+export interface ShownThen extends FromJournal {
+  readonly nodes: readonly NodeThen[];
+  /** The times of the nearest history entries before and after that time. */
+  readonly previous: number | undefined;
+  readonly next: number | undefined;
+}
 
 /** The network coordinate of a node. */
 export interface ShownPlace extends Coordinate {
@@ -110,4 +132,4 @@ export interface ShownPlace extends Coordinate {
 }
 
 /** Maximum time between two messages to the web page. */
-export const beatMs = 10_000;
+export const beatMs = 2_000;

@@ -1,6 +1,7 @@
 /** Converts members and instances to the form that the web page shows. */
 
 import { capabilityKey } from '../../catalogue/capability.ts';
+import type { Timeline } from '../../journal/timeline.ts';
 import { formatAddress } from '../../model/addresses/address.ts';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import type { Member } from '../../model/members/member.ts';
@@ -9,13 +10,13 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
 
-export function shownNode(member: Member): ShownNode {
-  const { name, ip, port, status, nodeStateSince, goneSince, tags } = member;
+export function shownNode(member: Member, timeline: Timeline): ShownNode {
+  const { name, ip, port, status, tags } = member;
   return {
     name,
     address: formatAddress({ ip, port }),
     status,
-    since: goneSince ?? nodeStateSince,
+    since: timeline.sinceOf(member),
     // Hide the registry's internal tag, because it means nothing to users.
     tags: [...tags].filter(([key]) => key !== capabilityKey),
   };

@@ -99,11 +99,6 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
     await expectSeen(page, 'Why it counts as alive', 'draining', 'passing');
   });
 
-  it('still gets the plain list of outputs if it does not ask for the history', async () => {
-    const response = await fetch(new URL('data/outputs?node=web-2&id=web', base));
-    expect(await response.json()).toMatchObject([{ name: 'db' }]);
-  });
-
   describe.each([1_280, 720, 375])('at a width of %i', (width) => {
     beforeAll(() => page.setViewport({ width, height: 700 }));
 

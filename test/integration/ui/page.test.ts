@@ -314,12 +314,12 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await page.$eval(
       'input[type=datetime-local]',
       (input, time) => {
-        const date = new Date(Date.parse(time) + 1_000);
+        const date = new Date(new Date(time).setMilliseconds(1_000));
         input.valueAsNumber = date.getTime() - date.getTimezoneOffset() * 60_000;
-        input.dispatchEvent(new Event('change', { bubbles: true }));
       },
       before,
     );
+    await page.click('.time button');
     await expectSeen(page, 'Nodes at', 'alive', 'n1', 'same');
     await page.goto(`${base}/ui/#/history`);
   });
@@ -347,22 +347,20 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await page.goto(`${base}/ui/#/nodes?at=soon`);
     await expectSeen(page, 'Nodes', 'failed', 'n3', 'alive', 'n1');
     await page.goto(`${base}/ui/#/nodes/n4`);
-    await expectSeen(page, 'n1 has never heard of a node with this name.');
+    await expectSeen(page, 'n1 knows no node with this name.', 'history begins at');
   });
 
   it('closes its live connection while it is hidden, and catches up when it is shown', async () => {
-    const hide = (isHidden: boolean): Promise<unknown> =>
-      page.evaluate(`Object.defineProperty(document, 'hidden', { configurable: true, value: ${isHidden} });
-        document.dispatchEvent(new Event('visibilitychange'))`);
     await page.goto(`${base}/ui/#/services`);
     await expectSeen(page, 'shop');
     const closed = new Promise((resolve) => {
       page.once('requestfailed', (request) => resolve(request.url()));
     });
-    await hide(true);
+    const front = await browser.newPage();
     expect(await closed).toBe(`${base}/ui/data/live`);
     await services.register({ service: 'late', port: 80 });
-    await hide(false);
+    await front.close();
+    await page.bringToFront();
     await expectSeen(page, 'late');
   });
 

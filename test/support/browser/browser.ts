@@ -1,5 +1,7 @@
 /** A browser for tests of the page for people, driven by what a person sees and does. */
 
+import { existsSync } from 'node:fs';
+
 import { launch } from 'puppeteer-core';
 import type { Browser, Page, SerializedAXNode } from 'puppeteer-core';
 
@@ -9,10 +11,29 @@ import { waitFor } from '../results/wait-for.ts';
 /** Debian's; `undefined`: it is not installed. */
 export const chromium = findProgram('chromium');
 
-export function openBrowser(): Promise<Browser> {
+/** Whether Debian's `chromium-l10n` is installed. Without it, Chromium knows only the USA's 12-hour clock. */
+export const hasLanguages = existsSync('/usr/lib/chromium/locales/en-GB.pak');
+
+export function openBrowser(language = 'en_US'): Promise<Browser> {
   // Its sandbox is not for root, as whom CI runs.
   const args = ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'];
-  return launch({ executablePath: chromium ?? '', args });
+  return launch({
+    executablePath: chromium ?? '',
+    args,
+    env: { ...process.env, LANGUAGE: language },
+  });
+}
+
+/** Follows a link with Ctrl+click, which opens a tab that stays hidden. */
+export async function openBehind(page: Page, selector: string): Promise<Page> {
+  const before = new Set(page.browser().targets());
+  await page.keyboard.down('Control');
+  await page.click(selector);
+  await page.keyboard.up('Control');
+  const target = await page
+    .browser()
+    .waitForTarget((one) => !before.has(one) && one.url().includes('#/'));
+  return target.asPage();
 }
 
 /** The text of a page as it is seen, with tabs between the cells of tables. */

@@ -211,6 +211,17 @@ describe('a TTL check', () => {
     expect(stage.texts.at(-1)).toBe('api-1: serving ttl=critical');
   });
 
+  it('keeps the time of its last report when the TTL ends', async () => {
+    const stage = new Stage();
+    await stage.register([ttl]);
+    await stage.clock.advance(500);
+    await stage.registrar.request({ ...report, output: '' });
+    await stage.clock.advance(100_000);
+    expect(await stage.registrar.request({ kind: 'outputs', id: 'api-1' })).toMatchObject({
+      outputs: [{ status: 'critical', ranAt: 1_000_500, tookMs: 0 }],
+    });
+  });
+
   it('is the only kind of check that accepts reports', async () => {
     const stage = new Stage();
     await stage.register([tcp]);

@@ -57,7 +57,7 @@ describe('the journal of real engines', () => {
     made.simulation.run(3_000);
     expect(story(made, 'n1', 'n5')).toMatch(/It refuted the suspicion after .* with incarnation 2/);
     expect(story(made, 'n5', 'n5')).toMatch(
-      /^n5 was started\.\nn\d claimed that it is suspect; it refuted that itself, with incarnation 2\.$/,
+      /^n5 was started\.\nn\d claimed that n5 is suspect\. n5 refuted that, with incarnation 2\.$/,
     );
   });
 

@@ -391,7 +391,7 @@ describe('this node itself', () => {
     const told = reasonsFor(journal, observer, observer);
     expect(texts(told)).toEqual([
       'us was started.',
-      'a claimed that it is suspect; it refuted that itself, with incarnation 2.',
+      'a claimed that us is suspect. us refuted that, with incarnation 2.',
     ]);
     expect(explanationText(told, 10)).toContain('us is alive, by its own view');
   });

@@ -4,6 +4,7 @@ import { Picture } from '../../../../src/ports/ui/picture.ts';
 import type { PictureSources } from '../../../../src/ports/ui/picture.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { arrival, fact } from '../../journal/facts.ts';
 
 const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });
@@ -44,4 +45,18 @@ it('the live feed names a node that is no member any more', () => {
   const picture = new Picture(sources as unknown as PictureSources);
   picture.touchNode('n1');
   expect(picture.changes()).toMatchObject({ nodes: [], goneNodes: ['n1'] });
+});
+
+it('the live feed tells since when a node is leaving', () => {
+  const journal = new Journal();
+  for (const each of arrival()) journal.append(each);
+  journal.append(fact({ kind: 'member-leaving', at: 5, statusTime: 5 }));
+  const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
+  const sources = {
+    node: { name: 'n0', members: journal.replay(), journal },
+    registry,
+    now: () => 7,
+  };
+  const { nodes } = new Picture(sources as unknown as PictureSources).all();
+  expect(nodes).toMatchObject([{ status: 'leaving', since: 5 }]);
 });

@@ -1,0 +1,178 @@
+/** One instance in the view of its service: a row, and its checks below that. */
+
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+
+import { instanceStatusOf, troubleOf } from '../src/model/services/service-summary.ts';
+import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts';
+import type { OutputsAnswer } from '../src/model/services/status-history.ts';
+import type { ShownInstance } from '../src/ports/ui/protocol.ts';
+import type { ShownCluster } from './cluster.ts';
+import { checkText, LastResults, Outputs } from './outputs.tsx';
+import { Mark, Tags } from './parts.tsx';
+import { linkTo } from './route.ts';
+import { placeOf } from './summaries.ts';
+import { unloaded } from './use-answer.ts';
+import type { Loaded } from './use-answer.ts';
+
+/** What the owners have answered, by the place of the instance. */
+export type Answers = ReadonlyMap<string, Loaded<OutputsAnswer>>;
+
+/** The records whose checks explain an instance's status: its own, and its node's if one of those fails. */
+export function checkedOf(
+  instance: ShownInstance,
+  cluster: ShownCluster,
+): readonly ShownInstance[] {
+  const ofNode = instance.nodeHealth && cluster.nodeRecords.get(instance.node);
+  return ofNode ? [instance, ofNode] : [instance];
+}
+
+export function isOpenAtFirst(instance: ShownInstance): boolean {
+  const { checks, nodeHealth, nodeStatus } = instance;
+  const hasChecks = checks.length > 0 || nodeHealth !== undefined;
+  return troubleOf(instance) !== '' && hasChecks && nodeStatus !== 'failed';
+}
+
+/** All that the rows of an instance show, for the search. */
+export function rowText(
+  instance: ShownInstance,
+  cluster: ShownCluster,
+  answers: Answers | undefined,
+): string {
+  const { node, id, address, taggedAddresses } = instance;
+  const checked = checkedOf(instance, cluster);
+  return [
+    instanceStatusOf(instance),
+    ageText(instance, answers?.get(placeOf(instance)), cluster),
+    instance.maintenanceReason || instance.nodeMaintenanceReason,
+    node,
+    id,
+    address,
+    ...taggedAddresses.map(([name, tagged]) => `${name}: ${tagged}`),
+    checksText(instance, checked) || 'none',
+    ...tagsOf(instance),
+    ...checked.flatMap((one) =>
+      one.checks.map(({ name, status }) => `${status} ${checkText(one, name)}`),
+    ),
+    ...checked
+      .flatMap((one) => answers?.get(placeOf(one))?.value?.outputs ?? [])
+      .map(({ kind, output }) => `${kind} ${output}`),
+  ].join(' ');
+}
+
+/** Says how long a troubled instance has had its status. Returns `''` if that is unknown. */
+function ageText(
+  instance: ShownInstance,
+  loaded: Loaded<OutputsAnswer> | undefined,
+  cluster: ShownCluster,
+): string {
+  const member = cluster.nodes.get(instance.node);
+  // An age would stand still while no answers arrive.
+  const history = loaded?.error === undefined ? loaded?.value?.history : undefined;
+  const ageMs =
+    member?.status === 'failed'
+      ? cluster.now() - member.since
+      : troubleAgeMs(instanceStatusOf(instance), history);
+  return ageMs === undefined ? '' : `for ${formatAge(ageMs)}`;
+}
+
+interface InstanceProps {
+  readonly instance: ShownInstance;
+  readonly cluster: ShownCluster;
+  readonly answers: Answers;
+  readonly isOpen: boolean;
+  readonly choose: (isOpen: boolean) => void;
+}
+
+export function InstanceRows({
+  instance,
+  cluster,
+  answers,
+  isOpen,
+  choose,
+}: InstanceProps): JSX.Element {
+  const { node, id, service, maintenanceReason, nodeMaintenanceReason } = instance;
+  const reason = maintenanceReason || nodeMaintenanceReason;
+  const checked = checkedOf(instance, cluster);
+  const checks = checksText(instance, checked);
+  const [, ofNode] = checked;
+  const [own = unloaded, nodes = unloaded] = checked.map((one) => answers.get(placeOf(one)));
+  const age = ageText(instance, own, cluster);
+  const outputsOf = (one: ShownInstance, loaded: Loaded<OutputsAnswer>): JSX.Element =>
+    instance.nodeStatus === 'failed' ? (
+      <LastResults instance={one} />
+    ) : (
+      <Outputs instance={one} loaded={loaded} />
+    );
+  // Each answer renders the whole view. Preact skips the rows that return the same element again.
+  return useMemo(
+    () => (
+      <>
+        <tr class={isOpen ? 'open' : ''}>
+          <td class="status">
+            <Mark is={instanceStatusOf(instance)} />
+            {age && <div class="also age">{age}</div>}
+            {reason && <div class="also reason">{reason}</div>}
+          </td>
+          <th scope="row">
+            <a href={linkTo(['nodes', node])}>{node}</a>
+            {id !== service && <span class="also"> {id}</span>}
+          </th>
+          <Addresses instance={instance} />
+          <td class="checks">
+            {checks === '' ? (
+              <span class="also">none</span>
+            ) : (
+              <button type="button" aria-expanded={isOpen} onClick={() => choose(!isOpen)}>
+                {checks}
+              </button>
+            )}
+          </td>
+          <td class="tags">
+            <Tags tags={tagsOf(instance)} />
+          </td>
+        </tr>
+        {isOpen && (
+          <tr class="detail">
+            <td colSpan={5}>
+              {instance.checks.length > 0 && outputsOf(instance, own)}
+              {ofNode && <div class="also">Checks of the node</div>}
+              {ofNode && outputsOf(ofNode, nodes)}
+            </td>
+          </tr>
+        )}
+      </>
+    ),
+    [instance, ofNode, own, nodes, age, isOpen],
+  );
+}
+
+function Addresses({ instance }: Pick<InstanceProps, 'instance'>): JSX.Element {
+  return (
+    <td class="address">
+      {instance.address}
+      {instance.taggedAddresses.map(([name, tagged]) => (
+        <div class="also" key={name}>
+          {name}: {tagged}
+        </div>
+      ))}
+    </td>
+  );
+}
+
+function checksText({ nodeStatus }: ShownInstance, checked: readonly ShownInstance[]): string {
+  const checks = checked.flatMap((one) => one.checks);
+  if (checks.length === 0) return '';
+  // A failed node runs no checks. Its last results say nothing about the present.
+  if (nodeStatus === 'failed') return `${checks.length} unknown`;
+  const well = checks.filter(({ status }) => status === 'passing').length;
+  return `${well} of ${checks.length} passing`;
+}
+
+function tagsOf({ tags, zone, meta }: ShownInstance): readonly string[] {
+  return [...tags, ...(zone === '' ? [] : [`zone ${zone}`]), ...meta.map(pairText)];
+}
+
+function pairText([key, value]: readonly [string, string]): string {
+  return `${key}=${value}`;
+}
