@@ -1,7 +1,7 @@
 /** Formats the tables of `folkmoot partitions`. */
 
 import { countsText, troublesOf } from '../../model/services/partition-status.ts';
-import type { PartitionStatus } from '../../model/services/partition-status.ts';
+import type { PartitionReport, PartitionStatus } from '../../model/services/partition-status.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 
@@ -10,6 +10,30 @@ const namedMax = 8;
 
 export function partitionsText(statuses: readonly PartitionStatus[]): string {
   return statuses.map((status) => `${sectionsOf(status).join('\n\n')}\n`).join('\n');
+}
+
+/** `reports` are those of the partitions, from just before they were given up. */
+export function givenUpText(service: string, reports: readonly PartitionReport[]): string {
+  if (reports.length === 0) return `No partition of ${printable(service)} waits for a copy.\n`;
+  const rows = new Map<string, { readonly partitions: number[]; readonly cells: string[] }>();
+  for (const { partition, awaited, holders, stored } of reports) {
+    const left = [...new Set([...holders, ...stored])].join(', ');
+    const cells = [
+      awaited.join(', ') || 'any that are away',
+      left ? `the copy on ${left}` : 'no data',
+    ];
+    const row = rows.get(String(cells)) ?? { partitions: [], cells };
+    row.partitions.push(partition);
+    rows.set(String(cells), row);
+  }
+  const lines = Array.from(rows.values(), ({ partitions, cells }) => [
+    numbersText(partitions),
+    ...cells,
+  ]);
+  return `${[
+    `${printable(service)}: ${reports.length} partitions go on, and may lack confirmed writes`,
+    ...table(['Partitions', 'Copies given up', 'Go on with'], lines),
+  ].join('\n\n')}\n`;
 }
 
 function sectionsOf(status: PartitionStatus): readonly string[] {

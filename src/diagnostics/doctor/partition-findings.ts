@@ -4,7 +4,7 @@ import { countsText, troublesOf } from '../../model/services/partition-status.ts
 import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { Finding } from './examination.ts';
-import { listed } from './words.ts';
+import { listed, namesOf } from './words.ts';
 
 export function partitionFindings(
   registry: Pick<ServiceRegistry, 'services' | 'partitionStatus'>,
@@ -23,10 +23,15 @@ function findingOf(status: PartitionStatus): Finding {
     ...ignored.map(({ node, reason }) => `${node} is ignored, because ${reason}`),
     ...new Set(troublesOf(status).map(({ reason }) => reason)),
   ];
+  const awaited = [...new Set(status.partitions.flatMap((one) => one.awaited))].sort();
+  const advice =
+    awaited.length === 0
+      ? 'stop no server that it does not allow to stop'
+      : `start ${namesOf(awaited.map((name) => ({ name })))} again, or accept the loss with folkmoot partitions -give-up=${service}`;
   return {
     check,
     verdict: counts['no-holder'] > 0 ? 'fail' : 'warn',
     text: text + listed(reasons, String),
-    remedy: `folkmoot partitions ${service} lists them; stop no server that it does not allow to stop`,
+    remedy: `folkmoot partitions ${service} lists them; ${advice}`,
   };
 }

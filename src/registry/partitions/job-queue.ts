@@ -18,7 +18,8 @@ export interface JobQueueOptions {
   /** The limit for each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
   readonly concurrency: number;
   readonly stuckAfterMs: number;
-  run(partition: number, job: Job, signal: AbortSignal): unknown;
+  /** After `makeRoom`, the job goes on, but no longer counts towards the limit. */
+  run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown;
   succeeded(partition: number, job: Job): void;
   failed(partition: number, failure: Failure): void;
   /** A call has run for `stuckAfterMs`. It goes on, because it may only be slow. */
@@ -44,7 +45,7 @@ export class JobQueue {
   readonly #wanted = new Map<number, Wanted>();
   readonly #running = new Map<number, AbortController>();
   readonly #hanging = new Map<number, Job>();
-  readonly #lanes = new Map<Job, { readonly due: Set<number>; running: number }>();
+  readonly #lanes = new Map<Job, { readonly due: Set<number>; readonly running: Set<number> }>();
   #startedSincePause = 0;
 
   constructor(options: JobQueueOptions) {
@@ -86,7 +87,7 @@ export class JobQueue {
   startDue(): void {
     for (const lane of this.#lanes.values()) {
       for (const partition of lane.due) {
-        if (lane.running >= this.#options.concurrency) break;
+        if (lane.running.size >= this.#options.concurrency) break;
         if (this.#running.has(partition)) continue;
         if (!this.#mayStart()) return;
         lane.due.delete(partition);
@@ -124,12 +125,17 @@ export class JobQueue {
     const lane = this.#laneOf(job);
     const controller = new AbortController();
     this.#running.set(partition, controller);
-    lane.running += 1;
+    lane.running.add(partition);
     const cancelWatch = this.#options.clock.after(this.#options.stuckAfterMs, () => {
       this.#hanging.set(partition, job);
       this.#options.hangs(partition, job);
     });
-    const call = async (): Promise<unknown> => this.#options.run(partition, job, controller.signal);
+    const makeRoom = (): void => {
+      lane.running.delete(partition);
+      this.startDue();
+    };
+    const call = async (): Promise<unknown> =>
+      this.#options.run(partition, job, controller.signal, makeRoom);
     const failure = await call().then(
       () => undefined,
       (error: unknown) => ({ error }),
@@ -137,7 +143,7 @@ export class JobQueue {
     cancelWatch();
     if (this.#hanging.delete(partition)) this.#options.recovered();
     this.#running.delete(partition);
-    lane.running -= 1;
+    lane.running.delete(partition);
     if (controller.signal.aborted) {
       // An aborted call may have returned early, so its success does not count.
       if (this.#wanted.get(partition) === wanted) lane.due.add(partition);
@@ -155,8 +161,8 @@ export class JobQueue {
     this.startDue();
   }
 
-  #laneOf(job: Job): { readonly due: Set<number>; running: number } {
-    const lane = this.#lanes.get(job) ?? { due: new Set(), running: 0 };
+  #laneOf(job: Job): { readonly due: Set<number>; readonly running: Set<number> } {
+    const lane = this.#lanes.get(job) ?? { due: new Set(), running: new Set() };
     this.#lanes.set(job, lane);
     return lane;
   }
