@@ -191,19 +191,24 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
     page = await browser.newPage();
     await expectView('history?node=d', 'declared it failed');
     const history = page;
-    page = await browser.newPage();
-    await expectView('nodes/a', 'a was started.');
-    const restartedAt = Date.now();
     await agent.restart();
-    await expectSoon(async () => {
-      const startedAt = await page.$eval('.why time', ({ dateTime }) => Date.parse(dateTime));
-      expect(startedAt).toBeGreaterThan(restartedAt);
-    });
     await then.bringToFront();
     await expectSeen(then, 'history begins at', 'It knows nothing of the time before.');
     expect(await textOf(then)).not.toMatch(/0 nodes|No node/);
     await history.bringToFront();
     await expectSeen(history, 'No history entries.', 'history begins at');
+  });
+
+  it('shows the new reasons after a restart that gives the same history again', async () => {
+    await using alone = await startHttpAgent({ name: 'alone' });
+    await page.goto(`http://127.0.0.1:${alone.httpPort}/ui/#/nodes/alone`);
+    await expectSeen(page, 'alone was started.');
+    const restartedAt = Date.now();
+    await alone.restart();
+    await expectSoon(async () => {
+      const startedAt = await page.$eval('.why time', ({ dateTime }) => Date.parse(dateTime));
+      expect(startedAt).toBeGreaterThan(restartedAt);
+    });
   });
 
   it('loads the page again when the agent has another release', async () => {
