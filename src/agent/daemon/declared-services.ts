@@ -11,6 +11,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
+import { inBatches } from './in-batches.ts';
 import { withAddedChecks } from './stored-services.ts';
 
 /** The ids of the services and checks that were added, removed or changed. */
@@ -21,7 +22,7 @@ export interface ChangedIds {
 }
 
 export type DeclaringRegistry = Pick<ServiceRegistry, 'register' | 'registrations'> & {
-  readonly own: Pick<ServiceRegistry['own'], 'saved' | 'check' | 'putCheck' | 'removeCheck'>;
+  readonly own: Pick<ServiceRegistry['own'], 'get' | 'check' | 'putCheck' | 'removeCheck'>;
 };
 
 interface Declared {
@@ -102,8 +103,15 @@ export class DeclaredServices {
     for (const check of nodeChecks) {
       await attempt('checks', check.name, () => this.#followCheck(check));
     }
-    for (const [id, input] of wanted) {
-      await attempt('services', id, () => this.#followService(id, input));
+    const outcomes = await inBatches([...wanted], ([id, input]) =>
+      this.#followService(id, input).catch(() => 'refused' as const),
+    );
+    for (const [index, [id, input]] of [...wanted].entries()) {
+      const outcome = outcomes[index];
+      // A service may need what another has given up meanwhile: the id of a check, or room within a limit.
+      await attempt('services', id, async () =>
+        outcome === 'refused' ? this.#followService(id, input) : outcome,
+      );
     }
     if (refusals[0] !== undefined) throw refusals[0];
     return changes;
@@ -113,14 +121,15 @@ export class DeclaredServices {
     services: ReadonlyMap<string, ServiceInput>,
     nodeChecks: readonly NamedCheck[],
   ): Promise<string[]> {
-    const removed: string[] = [];
-    for (const [id, { registration, input }] of this.#services) {
-      // Keep the service only if both its id and its name are unchanged.
-      if (services.get(id)?.service === input.service) continue;
-      this.#services.delete(id);
+    // Keep a service only if both its id and its name are unchanged.
+    const gone = [...this.#services].filter(
+      ([id, { input }]) => services.get(id)?.service !== input.service,
+    );
+    const removed = await inBatches(gone, async ([id, { registration }]) => {
       await registration.deregister();
-      removed.push(id);
-    }
+      this.#services.delete(id);
+      return id;
+    });
     for (const name of this.#nodeChecks.keys()) {
       if (nodeChecks.some((check) => check.name === name)) continue;
       await this.#registry.own.removeCheck(name);
@@ -150,7 +159,7 @@ export class DeclaredServices {
       return 'added';
     }
     if (isDeepStrictEqual(known.input, input)) return undefined;
-    const saved = registry.own.saved().find((one) => one.input.id === id);
+    const saved = registry.own.get(id)?.saved;
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
       // Set the mode only if `mode` has changed in the configuration. An operator may have put the service into

@@ -121,7 +121,7 @@ export function resolveChecks(
       notes: notes || undefined,
       outputBytesMax,
     });
-    specs.set(name, { ...description, ...timing, probe });
+    specs.set(name, { probe, ...description, ...timing });
     if ('run' in given) functions.set(name, given.run);
   }
   return { specs: [...specs.values()], functions };

@@ -171,7 +171,7 @@ export function resolveNodeRecord(
 type SetWhileRunning = 'checks' | 'nodeHealth' | 'maintenanceReason' | 'nodeMaintenanceReason';
 
 function resolveRecord(
-  names: Pick<ServiceRecord, 'service' | 'id'>,
+  { service, id }: Pick<ServiceRecord, 'service' | 'id'>,
   input: Partial<ServiceInput>,
   { limits, nodeAddress, zone: registryZone }: ServiceSetting,
 ): ResolvedService {
@@ -194,7 +194,8 @@ function resolveRecord(
   void (uncopied satisfies NoFields);
   demandLimits(tags, meta, limits);
   const record = definedFields<Omit<ServiceRecord, SetWhileRunning>>({
-    ...names,
+    service,
+    id,
     address,
     port,
     tags,
@@ -262,8 +263,9 @@ function demandLimits(
 
 /** The size of the record that other nodes get. The status of a check does not affect it. */
 export function recordBytesOf({ record, specs }: ResolvedService): number {
+  // The spread comes last, because Node.js 20 is slow to add a field to a copy, and a reload does this for each service.
   return serviceRecordBytes({
-    ...record,
     checks: specs.map((spec) => summaryOf(spec, 'critical')),
+    ...record,
   });
 }

@@ -1,14 +1,15 @@
 /** Services of the configuration: registered, changed and removed as it changes. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { DeclaredServices } from '../../../../src/agent/daemon/declared-services.ts';
 import type { DeclaringRegistry } from '../../../../src/agent/daemon/declared-services.ts';
 import type { Registration, ServiceInput } from '../../../../src/registry/api.ts';
+import { Deferred } from '../../../../src/utils/deferred.ts';
 
 class FakeRegistry implements DeclaringRegistry {
   readonly registrations = new Map<string, Registration>();
-  readonly own = { saved: () => [] } as unknown as DeclaringRegistry['own'];
+  readonly own = { get: () => undefined } as unknown as DeclaringRegistry['own'];
   readonly calls: unknown[] = [];
   refused = '';
 
@@ -93,6 +94,24 @@ describe('declared services', () => {
     expect([...registry.registrations.keys()]).toEqual(['web-1']);
     registry.refused = '';
     expect(await follow(services, [log, web])).toMatchObject({ added: ['log'] });
+  });
+
+  it('are removed 500 at a time, and count as declared until they are gone', async () => {
+    const registry = new FakeRegistry();
+    const services = new DeclaredServices(registry, '');
+    await follow(
+      services,
+      Array.from({ length: 501 }, (_, at) => ({ service: `s${at}` })),
+    );
+    const gate = new Deferred();
+    const deregister = vi.fn<() => Promise<void>>(() => gate.promise);
+    for (const one of registry.registrations.values()) Object.assign(one, { deregister });
+    const following = follow(services, []);
+    expect(deregister).toHaveBeenCalledTimes(500);
+    // A save in between would otherwise store them as the services of clients, and a restart would bring them back.
+    expect(services.present.services).toHaveLength(501);
+    gate.resolve();
+    expect((await following).removed).toHaveLength(501);
   });
 
   it('that went away by themselves come back at the next reload', async () => {
