@@ -12,10 +12,7 @@ import { connectZooKeeper } from 'folkmoot/zookeeper';
 import { expect, it, vi } from 'vitest';
 
 import type { Sink } from '../../src/backends/backend.ts';
-import { CredentialSource } from '../../src/backends/settings/credentials.ts';
-import { resolveServerOptions } from '../../src/backends/settings/server-options.ts';
 import { writeAcl } from '../../src/backends/zookeeper/zk-acl.ts';
-import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
 import { ZooKeeperBackend } from '../../src/backends/zookeeper/zookeeper-backend.ts';
 import { ZooKeeperShell } from '../checker/subjects/zookeeper-shell.ts';
@@ -152,7 +149,7 @@ describeRegistry({
     it('a registry on ZooKeeper skips a service of others that it may not list', async () => {
       await using owner = await connectZooKeeper(below('shared'));
       await owner.register({ service: 'web', port: 80 });
-      await using other = await byHand();
+      await using other = await zooKeeper.connect();
       await other.connection.ask('create', (body) => {
         body.text('/shared/curator/billing').text('');
         body.int(1).int(31).text('digest').text('billing:AAAAAAAAAAAAAAAAAAAAAAAAAAA=').int(0);
@@ -173,7 +170,7 @@ describeRegistry({
     // This runs alone, because its short session would expire while other tests keep the process and the CPUs busy.
     it('a registry on ZooKeeper repairs both layouts of services that it does not follow', async () => {
       await using owner = await connectZooKeeper({ ...below('blind'), services: ['other'] });
-      await using other = await byHand();
+      await using other = await zooKeeper.connect();
       const { connection } = other;
       await owner.register({ service: 'web', id: 'kept', port: 1 });
       const gone = await owner.register({ service: 'web', id: 'gone', port: 2 });
@@ -213,7 +210,7 @@ describeRegistry({
     });
 
     it('a registry on ZooKeeper warns once of base paths that are open, and leaves them open', async () => {
-      await using operator = await byHand();
+      await using operator = await zooKeeper.connect();
       const readAndCreate = [{ permissions: 5, scheme: 'world', id: 'anyone' }];
       for (const path of ['/open', '/open/services', '/open/curator']) {
         await operator.connection.ask('create', (body) =>
@@ -230,7 +227,7 @@ describeRegistry({
       expect(warnings).toMatchObject([{ reason }]);
 
       // A registry follows anew after each reconnect.
-      await using user = await byHand({ user: 'shop', password: 'one' });
+      await using user = await zooKeeper.connect({ user: 'shop', password: 'one' });
       const paths = { services: '/open/services', curator: '/open/curator' };
       const backend = new ZooKeeperBackend(user.client, {
         paths,
@@ -269,7 +266,7 @@ describeRegistry({
       await billing.register('invoices', { port: 2 });
       await resolved(shop, 'invoices', 1);
       await expect(billing.register('web', { port: 3 })).rejects.toThrow('noAuth');
-      await using other = await byHand();
+      await using other = await zooKeeper.connect();
       const [entry = ''] = await childrenOf(other.connection, '/teams/services/web');
       await expect(deleteNode(other.connection, entry)).rejects.toThrow('noAuth');
       const changed = other.connection.ask('setData', (body) => body.text(entry).text('').int(-1));
@@ -296,7 +293,7 @@ describeRegistry({
     });
 
     it('a registry on ZooKeeper needs only the least permissions, and does not open what an operator has closed', async () => {
-      await using operator = await byHand();
+      await using operator = await zooKeeper.connect();
       const idOf = (user: string) =>
         `${user}:${createHash('sha1').update(`${user}:secret`).digest('base64')}`;
       const [read, create] = [1, 4];
@@ -386,15 +383,6 @@ async function runRecipe(root: string, passwords: Record<string, string>): Promi
   const script = recipe.replace('2181', `${zooKeeper.port}`).replaceAll('/folkmoot', `/${root}`);
   const env = { ...passwords, PATH: `${process.env['PATH']}:/usr/share/zookeeper/bin` };
   await promisify(execFile)('sh', ['-ec', script], { env, cwd: zooKeeper.folder });
-}
-
-/** A connection for what somebody else does. */
-async function byHand(login = {}) {
-  const servers = [{ host: '127.0.0.1', port: zooKeeper.port }];
-  const credentials = await CredentialSource.open(login, resolveServerOptions({ logger: false }));
-  const client = new ZkClient({ servers, credentials, timeoutMs: 10_000 });
-  const connection = await client.connect(new AbortController().signal);
-  return { client, connection, [Symbol.asyncDispose]: () => client.close() };
 }
 
 async function startWorld(): Promise<World> {

@@ -3,7 +3,7 @@
  * A key may contain only letters, digits, `_` and `-`. A value may have at most 512 bytes.
  */
 
-import { objectOf, parseJson } from '../entries/entry-json.ts';
+import { objectOf, jsonOrUndefined } from '../entries/entry-json.ts';
 
 type Pair = readonly [string, string];
 
@@ -49,7 +49,7 @@ export function readMeta(all: Readonly<Record<string, string>>): {
   }
   let json = '';
   for (let part = 0; own.has(partKey(part)); part += 1) json += own.get(partKey(part)) ?? '';
-  for (const [key, value] of Object.entries(objectOf(parseJson(json)))) {
+  for (const [key, value] of Object.entries(objectOf(jsonOrUndefined(json)))) {
     if (typeof value === 'string') meta.set(key, value);
   }
   return { meta, own };

@@ -3,7 +3,7 @@
  * The JSON holds the properties that Folkmoot's checks have and Consul's checks lack.
  */
 
-import { objectOf, parseJson } from '../entries/entry-json.ts';
+import { objectOf, jsonOrUndefined } from '../entries/entry-json.ts';
 
 const mark = 'folkmoot:';
 
@@ -19,6 +19,6 @@ export function readNotes(notes: string): { readonly text: string; readonly deta
   const end = notes.lastIndexOf('\n');
   const line = notes.slice(end + 1);
   if (!line.startsWith(mark)) return { text: notes, details: {} };
-  const details = objectOf(parseJson(line.slice(mark.length)));
+  const details = objectOf(jsonOrUndefined(line.slice(mark.length)));
   return { text: notes.slice(0, Math.max(0, end)), details };
 }

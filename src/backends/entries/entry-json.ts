@@ -36,10 +36,7 @@ export interface StoredEntry extends Omit<
   readonly node: string;
   readonly epoch: number;
   readonly ttlMs?: number;
-  /**
-   * The port, or `null` if the service has no port. Folkmoot versions before 0.3.0 skip an entry with port `null`. If
-   * the format used 0 instead, those versions would try to connect to port 0.
-   */
+  /** The port, or `null` if the service has none. Other software that reads the entry could try to connect to a 0. */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
   readonly checks: readonly (CheckSummary & CheckOutput)[];
@@ -87,7 +84,7 @@ export function fromStored(value: unknown, version: number): Entry | undefined {
       zone: isText(zone) ? zone : '',
       mode: isMode(mode) ? mode : 'serving',
       checks: checks.map(({ summary }) => summary),
-      ...laterFields(stored),
+      ...optionalFields(stored),
     }),
     epoch: isFolkmoot ? epoch : 0,
     version,
@@ -107,15 +104,15 @@ export const noInstanceReason = 'it is not JSON with a service, an address and a
 
 /** Whether the entry in `text` was written by a later process that uses the same `node` name. */
 export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean {
-  const stored = fromStored(parseJson(text), 0);
+  const stored = fromStored(jsonOrUndefined(text), 0);
   return stored?.node === node && stored.epoch > epoch;
 }
 
 /** The optional fields of a record, except `nodeHealth`, which is stored as a check. */
-export type LaterField = Exclude<OptionalKey<ServiceRecord>, 'nodeHealth'>;
+export type OptionalField = Exclude<OptionalKey<ServiceRecord>, 'nodeHealth'>;
 
-/** Reads the optional fields of a stored service. Entries written before Folkmoot 0.3.0 do not have them. */
-export function laterFields(stored: Json): Partial<ServiceRecord> {
+/** Reads the optional fields of a stored service. A field that is missing or invalid is left out. */
+export function optionalFields(stored: Json): Partial<ServiceRecord> {
   const { warningWeight, restartGraceMs, enableTagOverride } = stored;
   const { maintenanceReason, nodeMaintenanceReason } = stored;
   const taggedAddresses = new Map<string, TaggedAddress>();
@@ -123,7 +120,7 @@ export function laterFields(stored: Json): Partial<ServiceRecord> {
     const { address, port = 0 } = objectOf(tagged);
     if (isText(address) && isPort(port)) taggedAddresses.set(name, { address, port });
   }
-  return definedFields<Pick<ServiceRecord, LaterField>>({
+  return definedFields<Pick<ServiceRecord, OptionalField>>({
     taggedAddresses: taggedAddresses.size > 0 ? taggedAddresses : undefined,
     warningWeight: isWhole(warningWeight, weightMax) ? warningWeight : undefined,
     restartGraceMs:
@@ -141,7 +138,7 @@ export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSum
 }
 
 /** Parses JSON, or returns `undefined` if the text is invalid. Other software might have written invalid JSON. */
-export function parseJson(text: string): unknown {
+export function jsonOrUndefined(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -9,7 +9,7 @@ import { firstLine, jsonOf } from '../transport/http-answers.ts';
 import { HttpServers } from '../transport/http-servers.ts';
 import type { ServerAnswer } from '../transport/http-answers.ts';
 import type { HttpRequest } from '../transport/http-servers.ts';
-import { objectOf, parseJson } from '../entries/entry-json.ts';
+import { objectOf, jsonOrUndefined } from '../entries/entry-json.ts';
 import type { RequestListener } from '../backend.ts';
 import type { Credentials, CredentialSource } from '../settings/credentials.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -185,7 +185,7 @@ export class EtcdClient {
     // If etcd has authentication turned off, continue without a token, as etcd's own clients do. This lets operators
     // turn authentication on or off without restarting their programs.
     if (answer.text.includes('authentication is not enabled')) return '';
-    if (answer.status < 300) return String(objectOf(parseJson(answer.text))['token']);
+    if (answer.status < 300) return String(objectOf(jsonOrUndefined(answer.text))['token']);
     if (isRepeat || !(await this.#credentials.hasReplaced(latest))) throw refusal(method, answer);
     return this.#authenticate(signal, true);
   }
@@ -226,7 +226,7 @@ function firstMessage(text: string): string {
  */
 function faultOf({ status, text }: Answer): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
-  const outer = objectOf(parseJson(firstMessage(text)));
+  const outer = objectOf(jsonOrUndefined(firstMessage(text)));
   const { code, grpc_code, message, error } = { ...outer, ...objectOf(outer['error']) };
   const reason = [message, error, text].find((each) => typeof each === 'string');
   return { code: grpc_code ?? code, message: firstLine(String(reason)) };

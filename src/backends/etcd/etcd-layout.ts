@@ -10,7 +10,7 @@ import {
   isUsableAddress,
   metaOf,
   objectOf,
-  parseJson,
+  jsonOrUndefined,
   toStored,
 } from '../entries/entry-json.ts';
 import { isOffered } from '../entries/offered.ts';
@@ -65,7 +65,7 @@ export function readEntry(
   value: string,
   version: number,
 ): Entry | null | undefined {
-  const stored = parseJson(value);
+  const stored = jsonOrUndefined(value);
   const isEndpoint = key.startsWith(prefixes.grpc);
   if (isEndpoint && objectOf(stored)['Metadata'] === mark) return null;
   return isEndpoint

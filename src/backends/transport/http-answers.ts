@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 
 import { errorCode } from '../../utils/error-message.ts';
-import { parseJson } from '../entries/entry-json.ts';
+import { jsonOrUndefined } from '../entries/entry-json.ts';
 
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
 const bodyBytesMax = 64 * 1024 * 1024;
@@ -64,7 +64,7 @@ export class TooLargeError extends Error {
 
 /** Parses a JSON response body. If it is not JSON, throws an error that quotes the body's first line. */
 export function jsonOf(text: string): unknown {
-  const value = parseJson(text);
+  const value = jsonOrUndefined(text);
   if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);
   return value;
 }

@@ -7,7 +7,7 @@
 import { unescape } from 'node:querystring';
 
 import type { Entry } from '../backend.ts';
-import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entries/entry-json.ts';
+import { fromStored, metaOf, objectOf, jsonOrUndefined, toStored } from '../entries/entry-json.ts';
 import { isOffered } from '../entries/offered.ts';
 import { nameKey } from '../../model/services/service.ts';
 
@@ -82,7 +82,7 @@ export function readEntry(
   data: string,
   version: number,
 ): Entry | null | undefined {
-  const value = parseJson(data);
+  const value = jsonOrUndefined(data);
   if (!path.startsWith(`${paths.curator}/`)) return fromStored(value, version);
   return objectOf(value)['folkmoot'] === true ? null : fromCurator(value, version);
 }

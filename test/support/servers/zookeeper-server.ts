@@ -9,6 +9,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 
+import { CredentialSource } from '../../../src/backends/settings/credentials.ts';
+import { resolveServerOptions } from '../../../src/backends/settings/server-options.ts';
+import { ZkClient } from '../../../src/backends/zookeeper/zk-client.ts';
 import { certificates } from '../tls/certificates.ts';
 import { Child } from '../processes/child.ts';
 import { freePort } from '../machine/ports.ts';
@@ -99,6 +102,15 @@ export class ZooKeeperServer implements AsyncDisposable {
       },
       { describe: 'ZooKeeper serves', deadlineMs: 60_000 },
     );
+  }
+
+  /** Opens a connection for what other software does. */
+  async connect(login = {}) {
+    const servers = [{ host: ip, port: this.port }];
+    const credentials = await CredentialSource.open(login, resolveServerOptions({ logger: false }));
+    const client = new ZkClient({ servers, credentials, timeoutMs: 10_000 });
+    const connection = await client.connect(new AbortController().signal);
+    return { client, connection, [Symbol.asyncDispose]: () => client.close() };
   }
 
   /** Ends it at once. */

@@ -3,14 +3,18 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { fromStored, parseJson, toStored } from '../../../../src/backends/entries/entry-json.ts';
+import {
+  fromStored,
+  jsonOrUndefined,
+  toStored,
+} from '../../../../src/backends/entries/entry-json.ts';
 import { entry } from '../any-entry.ts';
 
 it('an entry is read back from JSON as it was written', () => {
   fc.assert(
     fc.property(entry, (written) => {
       const text = JSON.stringify(toStored(written));
-      expect(fromStored(parseJson(text), written.version)).toEqual(written);
+      expect(fromStored(jsonOrUndefined(text), written.version)).toEqual(written);
     }),
   );
 });
