@@ -20,6 +20,7 @@ import { recordReload, reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
 import type { AgentHost } from './agent-host.ts';
 import type { AgentFlags } from './config/agent-flags.ts';
+import { configError } from './config/config-error.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 import { expiryWarnings } from './config/resolve-http.ts';
 import type { AgentSignal } from './process-signals.ts';
@@ -259,7 +260,7 @@ class RunningAgent {
   /**
    * Reads the configuration again and applies it. Reloads run one after another.
    *
-   * @throws FolkmootError if the configuration is invalid. The error is also shown to the operator.
+   * @throws FolkmootError if any part of it was not applied. The operator has already been told why.
    */
   reload(): Promise<void> {
     const reloaded = this.#reloaded.then(() => this.#reload());
@@ -290,7 +291,6 @@ class RunningAgent {
         faults.push(text);
         console.complain(text);
       });
-      agent.log.logger.info({ component: 'agent' }, 'configuration reloaded');
     } catch (error) {
       faults.push(errorMessage(error));
       if (FolkmootError.is(error)) console.complain(`Failed to reload configs: ${error.message}`);
@@ -298,6 +298,8 @@ class RunningAgent {
     } finally {
       recordReload(agent, faults);
     }
+    if (faults.length > 0) throw configError('The reload has failed in part', faults.join('; '));
+    agent.log.logger.info({ component: 'agent' }, 'configuration reloaded');
   }
 }
 

@@ -65,9 +65,23 @@ const reloadable: ReadonlySet<ConfigName> = new Set([
   'checks',
 ] as const);
 
+/** Leaves out the secrets, for which a warning is not enough. */
 export function settingsForRestart(atStart: AgentConfig, now: AgentConfig): readonly string[] {
-  const changed = names
-    .filter((name) => !reloadable.has(name) && !isDeepStrictEqual(atStart[name], now[name]))
+  const changed = changedNames(atStart, now)
+    .filter((name) => !reloadable.has(name) && !isSecret(name))
     .map((name) => configKeys[name].name);
   return changed.length === 0 ? [] : [`These changes need a restart: ${changed.join(', ')}.`];
+}
+
+export function changedSecrets(atStart: AgentConfig, now: AgentConfig): readonly ConfigName[] {
+  return changedNames(atStart, now).filter(isSecret);
+}
+
+function changedNames(before: AgentConfig, now: AgentConfig): readonly ConfigName[] {
+  return names.filter((name) => !isDeepStrictEqual(before[name], now[name]));
+}
+
+function isSecret(name: ConfigName): boolean {
+  const key: ConfigKey = configKeys[name];
+  return key.isSecret === true;
 }

@@ -8,12 +8,14 @@ import {
   wrappedVariables,
 } from '../config/config-environment.ts';
 import { overlookedFiles, readConfigFiles } from '../config/config-files.ts';
+import type { ConfigName } from '../config/config-keys.ts';
 import { mergeSources } from '../config/config-source.ts';
 import type { ConfigSource } from '../config/config-source.ts';
 import type { AgentFlags } from '../config/agent-flags.ts';
 import { resolveConfig } from '../config/resolve-config.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import {
+  changedSecrets,
   incompleteSettings,
   overruledSettings,
   settingsForRestart,
@@ -21,6 +23,11 @@ import {
 
 type Flags = Pick<AgentFlags, 'files' | 'flags'>;
 type Host = Pick<AgentHost, 'environment' | 'hostName' | 'network'>;
+
+export interface LoadedConfig extends ResolvedAgent {
+  /** The secrets that differ from those of the start. */
+  readonly changedSecrets: readonly ConfigName[];
+}
 
 export class ConfigLoader {
   readonly #flags: Flags;
@@ -43,7 +50,7 @@ export class ConfigLoader {
    *
    * @throws FolkmootError `ERR_OPTION`, which says where the invalid value was set and how to fix it.
    */
-  async load(): Promise<ResolvedAgent> {
+  async load(): Promise<LoadedConfig> {
     const { files: paths, flags } = this.#flags;
     const { environment, hostName, network } = this.#host;
     const warnings: string[] = [];
@@ -63,7 +70,7 @@ export class ConfigLoader {
     );
     this.#files = files;
     this.#atStart ??= merged.config;
-    return { ...resolved, warnings };
+    return { ...resolved, warnings, changedSecrets: changedSecrets(this.#atStart, merged.config) };
   }
 }
 

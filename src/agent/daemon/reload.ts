@@ -1,6 +1,6 @@
 /**
- * Applies a new configuration after SIGHUP. A reload can change the log level, event handlers, tags, services, HTTP
- * certificates, and the settings for leaving on a signal. As in Serf, all other settings need a restart.
+ * Applies a new configuration after SIGHUP. A reload can change the log level, event handlers, tags, services, the HTTP
+ * port's certificates and tokens, and the settings for leaving on a signal. As in Serf, all other settings need a restart.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,6 +12,8 @@ import { processNow } from '../../system/time/process-now.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
+import type { LoadedConfig } from './load-config.ts';
+import { applyTokens, unappliedSecrets } from './reload-secrets.ts';
 import { withoutRegistry } from './tags-file.ts';
 
 /** The result of a reload: the settings that decide whether the agent leaves the cluster on SIGTERM or SIGINT. */
@@ -20,7 +22,7 @@ export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInte
 /** Applies the reloaded settings one by one. If a setting cannot be applied, calls `complain` and continues. */
 export async function reload(
   agent: Agent,
-  resolved: ResolvedAgent,
+  resolved: LoadedConfig,
   complain: (text: string) => void,
 ): Promise<Reloaded> {
   const attempt = async (what: string, change: () => Promise<unknown> | void): Promise<void> => {
@@ -31,6 +33,9 @@ export async function reload(
     }
   };
   agent.log.setLevel(resolved.log.level);
+  // First, so that a revoked token does not last while the services wait for the disk.
+  await attempt('The tokens of the HTTP port stay as they are', () => applyTokens(agent, resolved));
+  for (const text of unappliedSecrets(agent, resolved)) complain(text);
   await attempt('The event handlers stay as they are', () => {
     if (resolved.handlers.fault !== undefined) throw resolved.handlers.fault;
     agent.handlers.reload(resolved.handlers.specs);
@@ -38,7 +43,7 @@ export async function reload(
   await attempt('Failed to update tags', () => retag(agent, resolved));
   await attempt('The certificate of the HTTP port stays as it is', () => {
     const tls = resolved.http?.tls;
-    if (tls !== undefined) agent.http?.setTls(tls);
+    if (tls !== undefined) agent.http?.server.setTls(tls);
   });
   await attempt('Failed to update services', () => reservice(agent, resolved, complain));
   return resolved;

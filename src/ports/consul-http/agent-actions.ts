@@ -2,7 +2,13 @@
 
 import type { Observable } from 'rxjs';
 
+import type { Access } from './access.ts';
+
+export type Tokens = Pick<Access, 'readToken' | 'writeToken'>;
+
 export interface AgentActions {
+  /** Emits the tokens of each reloaded configuration. */
+  readonly tokens$: Observable<Tokens>;
   /** Emits the latest log lines, then new ones. Returns `undefined` if the log level is unknown. */
   monitor(level: string): Observable<string> | undefined;
   /**

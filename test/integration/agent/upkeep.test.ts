@@ -111,6 +111,8 @@ describe.concurrent('a failed reload', () => {
       monitor: [expect.stringContaining(reason)],
     };
     expect(await shown()).toEqual(failed);
+    const refused = await fetch(`${url}/v1/agent/reload`, { method: 'PUT' });
+    expect([refused.status, await refused.text()]).toEqual([500, expect.stringContaining(reason)]);
     // Each request logs a line.
     await agent.rpc(async (client) => {
       for (let count = 0; count < ringLinesMax; count += 1) await client.forceLeave('nobody');

@@ -1,0 +1,54 @@
+/** The secrets in a reload. An operator changes one to revoke the old one, so a reload must not pass over it. */
+
+import { formatAddress } from '../../model/addresses/address.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { parseKey } from '../../node/options/option-values.ts';
+import { isOpenToOthers } from '../../ports/consul-http/access.ts';
+import { configKeys } from '../config/config-keys.ts';
+import type { ConfigName } from '../config/config-keys.ts';
+import type { Agent } from './agent.ts';
+import type { LoadedConfig } from './load-config.ts';
+
+/** @throws Error if other machines could then write without a token. */
+export function applyTokens({ http }: Agent, { http: plan }: LoadedConfig): void {
+  if (http === undefined || plan === undefined) return;
+  // The configuration was checked for its own address, but the port stays where it is until a restart.
+  const { address } = http.server;
+  if (isOpenToOthers(address, plan.consul)) {
+    const where = formatAddress(address);
+    throw new Error(`other machines reach ${where}, so it needs http_write_token until a restart.`);
+  }
+  http.setTokens(plan.consul);
+}
+
+/** Names the changed secrets that are not in force. */
+export function unappliedSecrets(agent: Agent, config: LoadedConfig): readonly string[] {
+  const names = config.changedSecrets
+    .filter((name) => !isInForce(name, agent, config))
+    .map((name) => configKeys[name].name);
+  if (names.length === 0) return [];
+  return [`The old secrets stay in force until a restart: ${names.join(', ')}.`];
+}
+
+function isInForce(name: ConfigName, agent: Agent, config: LoadedConfig): boolean {
+  if (name === 'encryptKey' || name === 'spareKey') return hasConfiguredKeys(agent, config);
+  if (name !== 'httpReadToken' && name !== 'httpWriteToken') return false;
+  return agent.http === undefined || config.http !== undefined;
+}
+
+/** A rotation changes the keys of a running node, which then needs no restart. */
+function hasConfiguredKeys({ node }: Agent, { node: options }: LoadedConfig): boolean {
+  const { encryptKey, keys = [] } = options;
+  const configured = encryptKey === undefined ? [] : [encryptKey, ...keys];
+  const wanted = configured.map((key) => base64(parseKey('key', key)));
+  const present = internalsOf(node).keys().map(base64);
+  return (
+    wanted[0] === present[0] &&
+    wanted.every((key) => present.includes(key)) &&
+    present.every((key) => wanted.includes(key))
+  );
+}
+
+function base64(key: Uint8Array): string {
+  return Buffer.from(key).toString('base64');
+}
