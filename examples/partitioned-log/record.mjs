@@ -1,5 +1,5 @@
 // A record is one line, on disk and between servers: a checksum, then key, id, body and time as JSON, with tabs between
-// them. The records of 0.5.0 have no time.
+// them. A stored record may lack the time.
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
