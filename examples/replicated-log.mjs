@@ -2,7 +2,8 @@
 //   export SEEDS='127.0.0.1:7001;127.0.0.1:7002'
 //   NAME=a BIND=127.0.0.1:7001 PORT=8001 node replicated-log.mjs
 //   NAME=b BIND=127.0.0.1:7002 PORT=8002 node replicated-log.mjs
-//   curl -d hello 127.0.0.1:8001/records; curl '127.0.0.1:8002/records?from=0'
+//   curl -d hello 127.0.0.1:8001/records; curl -i 127.0.0.1:8002/records
+// To read on, send the answer's header Cursor as ?from=.
 // Packages: folkmoot
 import { createServer } from 'node:http';
 import { createNode, stopOnSignals } from 'folkmoot';

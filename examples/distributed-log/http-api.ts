@@ -8,6 +8,7 @@
  *     POST /replicate                returns the records that a peer is missing
  */
 
+import { isUtf8 } from 'node:buffer';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
@@ -57,15 +58,16 @@ export class HttpApi {
       case 'GET /offsets':
         return this.#offsets(response);
       case 'POST /replicate':
-        return this.#replicate(await bodyOf(request), response);
+        return this.#replicate(String(await bodyOf(request)), response);
       default:
         return say(response, 404, { error: `no ${request.method} ${url.pathname} here` });
     }
   }
 
-  async #append(text: string, response: ServerResponse): Promise<void> {
+  async #append(bytes: Buffer, response: ServerResponse): Promise<void> {
     const { store, copies, acks, ackTimeoutMs } = this.#options;
-    const record = parseNewRecord(parseObject(text) ?? {});
+    if (!isUtf8(bytes)) return say(response, 415, { error: 'a record is text in UTF-8' });
+    const record = parseNewRecord(parseObject(String(bytes)) ?? {});
     if (record === undefined) return say(response, 400, { error: 'not a record' });
     if (this.#appends >= appendsWaitingMax) return say(response, 503, { error: 'too busy' });
     const place = store.append(record);
@@ -108,7 +110,7 @@ function* textOf(store: Store): Generator<string> {
   }
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function bodyOf(request: IncomingMessage): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
@@ -116,7 +118,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
     if (bytes > requestBytesMax) throw new Error(`a request has at most ${requestBytesMax} bytes`);
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString();
+  return Buffer.concat(chunks);
 }
 
 function say(response: ServerResponse, status: number, body: object): void {

@@ -11,9 +11,20 @@ export class Store {
   #log = [];
   #ids = new Set();
 
-  /** The records in the order of their arrival, from an offset on. */
+  /** The records in the order of their arrival, from an offset on. A negative one counts from the end. */
   read(offset) {
     return this.#log.slice(offset);
+  }
+
+  /** Where the next read begins. It names this process, because any other has the records in another order. */
+  get cursor() {
+    return `${this.self}:${this.#log.length}`;
+  }
+
+  /** Returns `undefined` for a cursor that this process has not given out. */
+  offsetOf(cursor) {
+    const [origin, offset] = cursor.split(':');
+    return origin === this.self && /^\d+$/.test(offset) ? Number(offset) : undefined;
   }
 
   /** Takes a client's record. Returns the counts that a server needs to have it. */

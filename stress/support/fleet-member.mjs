@@ -23,12 +23,11 @@ const underWay = new Set();
 
 async function send(number) {
   const body = `record ${number}`;
-  // A GET asks for the last ten records that were sent, acknowledged or not, so that its size stays the same.
-  const from = Math.max(0, Math.floor(number / postEvery) - 10);
+  // A GET asks for the last ten records, so that its size stays the same.
   const request =
     number % postEvery === 0
       ? { method: 'POST', path: '/records', body }
-      : { method: 'GET', path: `/records?from=${from}` };
+      : { method: 'GET', path: '/records?from=-10' };
   const startedAt = performance.now();
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(new Error('no answer in time')), timeoutMs);

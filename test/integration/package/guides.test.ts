@@ -112,10 +112,16 @@ describe.concurrent('the guide', () => {
     });
     const records = `${JSON.stringify([await written.json()])}\n`;
     await expectBody(b.PORT, '/records', records);
+    const url = `http://127.0.0.1:${a.PORT}/records`;
+    const altered = await fetch(url, { method: 'POST', body: Buffer.from('é', 'latin1') });
+    expect(altered.status).toBe(400);
+    const readOn = `${url}?from=${(await fetch(url)).headers.get('cursor')}`;
+    expect(await (await fetch(readOn)).json()).toEqual([]);
     await first.kill();
     await using again = paste(log, a, a.BIND, b.BIND);
     await expectLine(again, 'copying from b');
     await expectBody(a.PORT, '/records', records);
+    expect((await fetch(readOn)).status).toBe(400);
   });
 
   it('KUBERNETES becomes ready, and exits on SIGTERM', async () => {

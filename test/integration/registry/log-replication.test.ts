@@ -127,8 +127,13 @@ describe('servers of the log', () => {
       await a.ask('POST', '/records', 'junk'),
       await a.ask('POST', '/replicate', '{"reader":"x"}'),
       await a.ask('GET', '/nowhere'),
+      await a.ask(
+        'POST',
+        '/records',
+        Buffer.from('{"producer":"p","sequence":1,"body":"é"}', 'latin1'),
+      ),
     ];
-    expect(answers.map(({ status }) => status)).toEqual([400, 400, 400, 404]);
+    expect(answers.map(({ status }) => status)).toEqual([400, 400, 400, 404, 415]);
     await a.post(8);
     await expect(a.post(7)).resolves.toMatchObject({ status: 409 });
     const { status, text } = await a.ask('GET', `/records?origin=${a.store.origin}&from=0`);
@@ -175,7 +180,7 @@ class TestServer {
   async ask(
     method: string,
     path: string,
-    body?: string,
+    body?: string | Buffer,
   ): Promise<{ status: number; text: string }> {
     const init = { method, ...(body !== undefined && { body }) };
     const response = await fetch(`${this.peer.url}${path}`, init);

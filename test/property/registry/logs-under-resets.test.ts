@@ -1,45 +1,18 @@
 /** The logs of the examples lose and repeat no confirmed record while their connections break. */
 // @module-tag long
 
-import { createServer } from 'node:http';
-import type { RequestListener } from 'node:http';
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 
-import type { FolkmootNode } from '../../../src/index.ts';
-import { createRegistry } from '../../../src/registry/index.ts';
 import { schedules } from '../../../src/testing/fast-check.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { Schedule } from '../../../src/testing/index.ts';
+import { startReplicatedLog } from '../../support/example-logs/replicated-log.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { tellLogStory } from './log-story.ts';
 
-interface Store {
-  read(offset: number): readonly { readonly id: string }[];
-}
-
-const load = (file: string): Promise<unknown> =>
-  import(new URL(`../../../examples/replicated-log/${file}`, import.meta.url).href);
-const { Store } = (await load('store.mjs')) as { Store: new () => Store };
-const { Replication } = (await load('replication.mjs')) as {
-  Replication: new (store: Store) => { addPeer(peer: object, signal: AbortSignal): void };
-};
-const { handlerOf } = (await load('http.mjs')) as {
-  handlerOf(this: void, parts: object): RequestListener;
-};
-
 /** The second mix lets a reset meet a connection that another fault holds up. */
 const mixes = [{ kinds: ['reset'] }, { kinds: ['reset', 'cut', 'pause', 'disturb'] }] as const;
-
-/** Puts the parts together as examples/replicated-log.mjs does. */
-async function startReplicatedLog(node: FolkmootNode): Promise<Store> {
-  const registry = await createRegistry(node);
-  const store = new Store();
-  const replication = new Replication(store);
-  registry.follow('log', (peer, signal) => replication.addPeer(peer, signal), { healthy: true });
-  await registry.serve('log', createServer(handlerOf({ registry, store, replication })).listen(80));
-  return store;
-}
 
 const logs = ['log-1', 'log-2', 'log-3'];
 
