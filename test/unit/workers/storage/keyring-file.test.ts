@@ -113,12 +113,12 @@ describe('saving a keyring file', () => {
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  it('keeps the permissions of a file that is there, and leaves nothing beside it', async () => {
+  it('closes an existing file to other users, and leaves nothing beside it', async () => {
     writeFileSync(path, '[]');
     writeFileSync(`${path}.folkmoot.new`, 'left by one that was killed');
-    chmodSync(path, 0o640);
+    chmodSync(path, 0o664);
     await saveKeyringFile(path, [keyOf(16, 1)]);
-    expect(statSync(path).mode & 0o777).toBe(0o640);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
     expect(readdirSync(folder)).toEqual(['keyring.json']);
   });
 
