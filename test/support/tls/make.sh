@@ -13,6 +13,7 @@ default_ca = own
 database = $ENV::PLACE/index
 new_certs_dir = $ENV::PLACE
 rand_serial = yes
+unique_subject = no
 default_md = sha256
 policy = any
 [any]
@@ -44,3 +45,10 @@ done
 # The server's key, with a certificate that is over.
 openssl req -new -key server-key.pem -subj /CN=expired -out "$place/expired.csr"
 sign expired -cert ca.pem -extensions leaf -enddate 20240201000000Z
+# Authorities for the warnings about expiry: a root and an intermediate that are over, and that intermediate renewed.
+request retired "$place/retired-key.pem"
+sign retired -selfsign -keyfile "$place/retired-key.pem" -extensions root -enddate 20250101000000Z
+request intermediate "$place/intermediate-key.pem"
+sign intermediate -cert ca.pem -extensions root -enddate 20250101000000Z
+cp "$place/intermediate.csr" "$place/renewed.csr"
+sign renewed -cert ca.pem -extensions root
