@@ -8,7 +8,7 @@ import type { AgentKey, Option, OptionTable } from '../../options/option-table.t
 export type KeyKind =
   /** A string. The last value wins, unless it is empty. */
   | 'text'
-  /** A boolean. As in Serf, a later file cannot change `true` to `false`. Only a variable or a flag can do that. */
+  /** A boolean. The last value wins. But in a key that Serf has, a later file cannot change `true` to `false`. */
   | 'bool'
   /** An integer. The last value wins, unless it is 0. */
   | 'integer'

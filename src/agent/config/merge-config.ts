@@ -5,14 +5,14 @@ import type { ConfigKey, KeyKind } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 
-/** Merges configuration files as Serf does: `''`, 0 and `false` do not override an earlier value. */
+/** Merges configuration files as Serf does: `''` and 0 do not override an earlier value, nor does `false` in its keys. */
 export function mergeConfig(...configs: readonly AgentConfig[]): AgentConfig {
   return configs.reduce<AgentConfig>((base, over) => merge(base, over, mergeBoolean), {});
 }
 
 /** Like {@link mergeConfig}, but a later `false` overrides `true`. Used for flags and environment variables. */
 export function overlayConfig(base: AgentConfig, over: AgentConfig): AgentConfig {
-  return merge(base, over, (_, value) => value);
+  return merge(base, over, lastBoolean);
 }
 
 type MergeBoolean = (before: unknown, value: unknown) => unknown;
@@ -20,12 +20,17 @@ type MergeBoolean = (before: unknown, value: unknown) => unknown;
 /** Merges two booleans with OR: once a file sets `true`, a later file cannot change it to `false`. */
 const mergeBoolean: MergeBoolean = (before, value) => before === true || value === true;
 
+const lastBoolean: MergeBoolean = (_, value) => value;
+
 function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): AgentConfig {
   const merged = new Map<string, unknown>(Object.entries(base));
   for (const [name, value] of Object.entries(over)) {
     if (value === undefined || saysNothing(name as ConfigName, value)) continue;
-    const { kind } = configKeys[name as ConfigName]; // The cast is safe: `name` is always a configuration key.
-    merged.set(name, mergeValue(kind, merged.get(name), value, boolean));
+    const { kind, inSerf }: ConfigKey = configKeys[name as ConfigName]; // The cast is safe: `name` is always a configuration key.
+    merged.set(
+      name,
+      mergeValue(kind, merged.get(name), value, inSerf === true ? boolean : lastBoolean),
+    );
   }
   return Object.fromEntries(merged);
 }

@@ -55,12 +55,20 @@ describe('files', () => {
     expect(first).toEqual({ startJoin: ['a'], tags: new Map([['a', '1']]) });
   });
 
-  it('can switch a setting off only if no other file switches it on', () => {
+  it('can switch a setting of Serf off only if no other file switches it on', () => {
     expect(mergeConfig({ enableCompression: false })).toEqual({ enableCompression: false });
     expect(mergeConfig({ replayOnJoin: true }, { replayOnJoin: false })).toEqual({
       replayOnJoin: true,
     });
   });
+
+  it.each(['allowUnencrypted', 'enableScriptChecks', 'allowUnauthenticatedRpc', 'registry'])(
+    'let the last file decide on %s, which Serf lacks',
+    (name) => {
+      expect(mergeConfig({ [name]: true }, { [name]: false }, {})).toEqual({ [name]: false });
+      expect(mergeConfig({ [name]: false }, { [name]: true }, {})).toEqual({ [name]: true });
+    },
+  );
 });
 
 describe('flags and variables', () => {
