@@ -13,6 +13,7 @@ import { valueOf, withoutEffect } from './config/variables.ts';
 import { goFlags, isSwitch, opposite } from './go-flags.ts';
 import { helpGroupOf } from './help-groups.ts';
 import type { ProgramHost } from './program-host.ts';
+import { booleanOf } from '../options/boolean-text.ts';
 import { startSubcommand } from './start-flags.ts';
 
 /** Serf's exit code for a missing or unknown subcommand. */
@@ -124,6 +125,11 @@ export class CommandLine {
       const run = subcommand.run as (context: CommandContext, given: object) => Promise<number>;
       const positionals = command.args;
       if (positionals.length > 0 && !takesArguments(subcommand)) {
+        // `-force false` would otherwise turn the flag on.
+        const word = positionals.find((text) => booleanOf(text) !== undefined);
+        if (word !== undefined) {
+          command.error(`error: '${word}' is not a flag. Write a boolean as -flag=${word}.`);
+        }
         this.#host.err(
           `Ignored: ${printable(positionals.join(' '))}. ${subcommand.name} takes flags only.\n`,
         );

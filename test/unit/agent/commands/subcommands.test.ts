@@ -369,6 +369,12 @@ describe('an argument that a subcommand does not take', () => {
     });
   });
 
+  it('is refused if it looks like the value of a boolean flag', async () => {
+    const { exitCode, err } = await cli.run('members -detailed false');
+    expect([exitCode, cli.backend.asked]).toEqual([1, []]);
+    expect(err).toContain("'false' is not a flag. Write a boolean as -flag=false.");
+  });
+
   it('is refused if it is a flag', async () => {
     const { exitCode, err } = await cli.run('info -bogus');
     expect(exitCode).toBe(1);
