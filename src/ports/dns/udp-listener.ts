@@ -4,12 +4,16 @@
  * A wildcard socket sends from whichever address the route to the client suggests, and Node.js does not tell where a
  * datagram was sent (`IP_PKTINFO`). So on Linux, each address of the machine gets a socket of its own beside the
  * wildcard socket. The kernel then gives the wildcard socket only the datagrams for addresses that are not known yet.
+ *
+ * The sockets must share their port for that. `reusePort` shares it only with the same user. An older Node.js has only
+ * `reuseAddr`, with which any user could take the queries, so there the wildcard socket stays alone.
  */
 
 import { createSocket } from 'node:dgram';
-import type { RemoteInfo, Socket, SocketOptions } from 'node:dgram';
+import type { RemoteInfo, Socket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 
+import { isLoopback } from '../../model/addresses/address.ts';
 import type { Address } from '../../model/addresses/address.ts';
 import { warnOfUsage } from '../../options/usage-warning.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
@@ -20,6 +24,13 @@ export const addressSocketsMax = 256;
 
 /** Minimum time between two readings of the machine's addresses. */
 const scanMsMin = 1_000;
+
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+
+/** Whether the sockets of one user can share a port. Node.js has `reusePort` since 22.12 and 23.1. */
+export const canSharePort: boolean =
+  process.platform === 'linux' &&
+  (major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12));
 
 export type Hear = (
   bytes: Uint8Array,
@@ -40,13 +51,18 @@ export class UdpListener {
     this.#isIpv4Only = isIpv4Only;
     this.#address = address;
     this.#hear = hear;
-    this.#hasSocketPerAddress = process.platform === 'linux' && isWildcard(address.ip);
+    this.#hasSocketPerAddress = canSharePort && isWildcard(address.ip);
   }
 
   /** @throws FolkmootError `ERR_BIND` */
   async open(): Promise<void> {
     await this.#bind(this.#address.ip);
     await this.#scan();
+    if (isWildcard(this.#address.ip) && !canSharePort && hasRivalAddresses()) {
+      warnOfUsage(
+        'This machine has several addresses, and DNS answers over UDP may come from the wrong one. Let the DNS server listen on one address, or use Node.js 22.12 or later on Linux.',
+      );
+    }
   }
 
   /** Never rejects. */
@@ -60,7 +76,7 @@ export class UdpListener {
       type: isIpv6 ? 'udp6' : 'udp4',
       // Node.js normally does a DNS look-up before each send. Skip that delay, because the client's IP is known.
       lookup: (host, _, found) => found(null, host, isIpv6 ? 6 : 4),
-      ...(this.#hasSocketPerAddress && sharing()),
+      ...(this.#hasSocketPerAddress && { reusePort: true }),
     });
     const isOpen = (): boolean => this.#sockets.get(ip) === socket;
     this.#sockets.set(ip, socket);
@@ -124,9 +140,8 @@ function ownAddresses(): ReadonlySet<string> | undefined {
   }
 }
 
-/** The option that lets sockets share a port. `reusePort` admits only the same user, but needs Node.js 22.12. */
-function sharing(): Pick<SocketOptions, 'reuseAddr'> | { readonly reusePort: true } {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const hasReusePort = major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
-  return hasReusePort ? { reusePort: true } : { reuseAddr: true };
+/** Whether other machines can ask two addresses of one IP version, of which the kernel picks one for its answers. */
+function hasRivalAddresses(): boolean {
+  const ips = [...(ownAddresses() ?? [])].filter((ip) => !ip.includes('%') && !isLoopback(ip));
+  return ips.length > new Set(ips.map((ip) => ip.includes(':'))).size;
 }
