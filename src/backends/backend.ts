@@ -100,6 +100,8 @@ export interface Backend {
   listen?(listener: RequestListener): void;
   /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;
+  /** Whether `ownAddress` had to guess, because the server runs on this machine and names no address. */
+  readonly hasGuessedAddress?: boolean;
   /**
    * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. It must reject if
    * changes no longer arrive, even if the connection stays open.

@@ -56,6 +56,7 @@ export async function openServerRegistry(
     servicesMax: limits.servicesPerNodeMax,
     recordBytesMax: limits.recordBytesMax,
     nodeAddress,
+    mayBeOneMachine: backend.hasGuessedAddress,
     instance: (id) => view.index.instance(name, id),
     ownIds: () => [],
     pause: (ms, signal) => abortable(pause(ms, signal), signal),

@@ -37,6 +37,7 @@ const attemptsMax = 5;
 
 export class ZooKeeperBackend implements Backend {
   readonly product = 'ZooKeeper';
+  hasGuessedAddress = false;
   readonly #client: ZkClient;
   readonly #options: ZooKeeperBackendOptions;
   /** The znodes that were written for each service, keyed by service id. */
@@ -57,7 +58,8 @@ export class ZooKeeperBackend implements Backend {
   async ownAddress(signal: AbortSignal): Promise<string> {
     const { localAddress = '' } = await this.#client.connect(signal);
     const local = unmapIp(localAddress);
-    return isLoopback(local) ? this.#options.ownAddress() : local;
+    this.hasGuessedAddress = isLoopback(local);
+    return this.hasGuessedAddress ? this.#options.ownAddress() : local;
   }
 
   listen(listener: RequestListener): void {

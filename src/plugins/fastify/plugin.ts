@@ -12,6 +12,7 @@ import { nodeServerOf } from '../../registry/serving/node-server.ts';
 import { ServedService } from '../../registry/serving/served-service.ts';
 import { addressInfo } from '../../registry/serving/server-service.ts';
 import type { OwnCheck } from '../../registry/serving/server-service.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { healthCheckOf, healthRoute, judgeOptions, serviceInput } from './service-options.ts';
 import type { FolkmootFastifyOptions } from './service-options.ts';
 
@@ -68,7 +69,14 @@ export async function folkmoot(
       });
     });
   }
-  server.addHook('onListen', () => service.register());
+  server.addHook('onListen', () =>
+    service.register().catch((error: unknown) => {
+      // Fastify gives an error of this hook only to its own logger, which is off by default.
+      const [lifetime] = lifetimesOf(options.registry);
+      lifetime?.log.error({ service: service.name }, `not registered: ${errorMessage(error)}`);
+      throw error;
+    }),
+  );
   drainBeforeClose(root);
   // The program may hold a reference to Fastify's original `close` method. A call through that reference bypasses
   // `drainBeforeClose`. So this hook drains the service too.

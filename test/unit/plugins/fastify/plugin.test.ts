@@ -188,7 +188,7 @@ describe('a Fastify server with the plugin', () => {
     });
   });
 
-  it('keeps serving, and logs an error, if it cannot be registered', async () => {
+  it('keeps serving, logs an error and fails its health route, if it cannot be registered', async () => {
     const registry = new FakeRegistry();
     const lines: string[] = [];
     const stream = { write: (line: string) => lines.push(line) };
@@ -199,6 +199,8 @@ describe('a Fastify server with the plugin', () => {
       code: 'ERR_OPTION',
     } satisfies Partial<FolkmootError>);
     expect(lines.join('')).toContain('ERR_OPTION');
+    const { statusCode, body } = await server.inject('/health');
+    expect([statusCode, body]).toEqual([503, '{"status":"not registered"}']);
   });
 });
 
