@@ -2,6 +2,7 @@
 
 import type { Cluster } from './cluster.ts';
 import type { FaultEvent } from './fault-event.ts';
+import { checkConditions } from './network/link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './network/link.ts';
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../options/known-options.ts';
@@ -32,7 +33,7 @@ export class Faults {
   /** `undefined` if no server has simulated connections. */
   readonly #resets: Resets | undefined;
 
-  /** Only the simulation calls this constructor. */
+  /** @internal */
   constructor(cluster: Cluster, node: (id: string) => SimulatedNode, resets?: Resets) {
     this.#cluster = cluster;
     this.#node = node;
@@ -41,6 +42,7 @@ export class Faults {
 
   /** Changes the default network conditions. Rules for individual links still override these defaults. */
   network(conditions: Partial<LinkConditions>): void {
+    checkConditions('', conditions);
     this.#cluster.network.change(conditions);
     this.#trace('network', JSON.stringify(conditions));
     this.#report({ kind: 'network', change: conditions });
@@ -48,6 +50,7 @@ export class Faults {
 
   /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
+    refuseUnknown('', options, ['protocol', 'isOneWay']);
     const protocol = options.protocol ?? 'all';
     const isOneWay = options.isOneWay === true;
     for (const ids of [from, to]) demandList(ids);
@@ -58,9 +61,8 @@ export class Faults {
 
   /** Blocks all traffic between these nodes and all other nodes that exist at this moment. */
   isolate(ids: readonly string[], options: CutOptions = {}): void {
-    const protocol = options.protocol ?? 'all';
     const others = [...this.#cluster.nodes.keys()].filter((id) => !ids.includes(id));
-    this.partition(ids, others, { ...options, protocol });
+    this.partition(ids, others, options);
   }
 
   /** Changes the network conditions for traffic from one group of nodes to another. `undefined` means all nodes. */
@@ -70,6 +72,7 @@ export class Faults {
     conditions: Partial<LinkConditions>,
     protocol: Protocol = 'all',
   ): void {
+    checkConditions('', conditions);
     this.#addRule(from, to, protocol, conditions);
     const links = { from, to, protocol };
     if (conditions.isBlocked === true) this.#report({ kind: 'cut', ...links, isOneWay: true });

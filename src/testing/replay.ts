@@ -10,6 +10,7 @@ import { evolve } from '../model/members/evolve.ts';
 import type { Members } from '../model/members/evolve.ts';
 import type { Fact } from '../model/members/fact.ts';
 import type { Member } from '../model/members/member.ts';
+import { refuseUnknown } from '../options/known-options.ts';
 import { seededRandom } from '../utils/random.ts';
 import { digestOf } from '../recorder/digest.ts';
 import { KeyGuard } from '../recorder/key-guard.ts';
@@ -70,6 +71,7 @@ export interface ReplayResult {
  * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording.
  */
 export function replay(recording: Uint8Array, options: ReplayOptions = {}): ReplayResult {
+  refuseUnknown('', options, ['onStep']);
   const read = readRecording(recording);
   if (read.dropped > 0) return byFacts(read, options);
   const dryRun = byEngine(read, {});

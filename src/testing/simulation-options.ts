@@ -38,7 +38,7 @@ export interface SimulationOptions {
   readonly checks?: CheckMode;
   /**
    * Whether every packet is really encoded and decoded. If false, messages are passed directly where possible, which is
-   * faster and gives the same result. Default: true if `checks` is `all` or `createEngine` is set, otherwise false.
+   * faster and gives the same result. Default: true if `checks` is `all`, otherwise false.
    */
   readonly bytes?: boolean;
   /** How much of the trace is kept. Default `hash`, which keeps only the hash and the last lines. */
@@ -47,9 +47,28 @@ export interface SimulationOptions {
   readonly receiveBufferBytes?: number;
   /** Maximum number of member events that each node keeps. Default 1,000. */
   readonly eventsKept?: number;
-  /** Creates each node's engine. Use it to test another implementation. Default: Folkmoot's engine. */
+  /** @internal Creates each node's engine, so that a test can watch or replace it. It turns `bytes` on by default. */
   readonly createEngine?: EngineFactory;
 }
+
+export const simulationOptionNames: readonly (keyof SimulationOptions)[] = [
+  'seed',
+  'nodes',
+  'profile',
+  'limits',
+  'registry',
+  'network',
+  'keys',
+  'label',
+  'compression',
+  'driver',
+  'checks',
+  'bytes',
+  'trace',
+  'receiveBufferBytes',
+  'eventsKept',
+  'createEngine',
+];
 
 /** The options for starting a node. */
 export interface StartOptions {
@@ -74,6 +93,21 @@ export interface StartOptions {
   readonly clockOffsetMs?: number;
 }
 
+export const startOptionNames: readonly (keyof StartOptions)[] = [
+  'id',
+  'name',
+  'ip',
+  'port',
+  'tags',
+  'via',
+  'profile',
+  'limits',
+  'registry',
+  'keys',
+  'label',
+  'clockOffsetMs',
+];
+
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
@@ -90,3 +124,12 @@ export interface RestartOptions {
   /** Ids of nodes to join after the start. Default: none. */
   readonly via?: readonly string[];
 }
+
+export const restartOptionNames: readonly (keyof RestartOptions)[] = [
+  'memory',
+  'without',
+  'ip',
+  'port',
+  'tags',
+  'via',
+];

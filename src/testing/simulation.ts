@@ -27,6 +27,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { Tags } from '../model/members/member.ts';
 import { defaultLimits, profiles, receiveBufferBytesDefault } from '../node/options/profiles.ts';
 import type { ProfileName } from '../node/options/profiles.ts';
+import { refuseUnknown } from '../options/known-options.ts';
 import { Keyring } from '../wire/keyring.ts';
 import { packetOverhead } from '../wire/security.ts';
 import type { Security } from '../wire/security.ts';
@@ -38,9 +39,16 @@ import type { PendingCommand } from './nodes/command-table.ts';
 import { ConvergenceCheck, isLive } from './invariants/convergence.ts';
 import type { ConvergenceRules } from './invariants/convergence.ts';
 import { Faults } from './faults.ts';
+import { checkConditions } from './network/link.ts';
 import type { NodeView } from './nodes/node-view.ts';
 import { settledState } from './settled-cluster.ts';
+import { synchronous } from './synchronous.ts';
 import type { SimulatedNode } from './nodes/simulated-node.ts';
+import {
+  restartOptionNames,
+  simulationOptionNames,
+  startOptionNames,
+} from './simulation-options.ts';
 import type { RestartOptions, SimulationOptions, StartOptions } from './simulation-options.ts';
 
 /** Default timeout when waiting for a condition, in virtual ms. */
@@ -84,6 +92,8 @@ export class Simulation {
 
   /** For internal use. Call {@link createSimulation} instead. */
   constructor(options: SimulationOptions) {
+    refuseUnknown('', options, simulationOptionNames);
+    checkConditions('network', options.network ?? {});
     this.#options = options;
     this.#security = securityOf(options.keys, options.label);
     this.#cluster = new Cluster({
@@ -134,6 +144,7 @@ export class Simulation {
 
   /** Starts a new node. Throws `ERR_OPTION` if its id is taken. */
   start(options: StartOptions = {}): NodeView {
+    refuseUnknown('', options, startOptionNames);
     const { node, engine } = this.#add(options);
     this.#boot(node, engine);
     this.#openRegistryIfWanted(node.id, options);
@@ -158,6 +169,7 @@ export class Simulation {
     count: number,
     options: { readonly via?: string; readonly everyMs?: number } = {},
   ): void {
+    refuseUnknown('', options, ['via', 'everyMs']);
     const everyMs = options.everyMs ?? 0;
     for (let index = 0; index < count; index += 1) {
       const begin = (): void => {
@@ -172,6 +184,7 @@ export class Simulation {
 
   /** Starts a stopped node again. Throws `ERR_STATE` if the node is already running. */
   restart(id: string, options: RestartOptions = {}): void {
+    refuseUnknown('', options, restartOptionNames);
     const node = this.#node(id);
     const before = node.options;
     if (node.isUp || before === undefined) throw stateError(id, 'runs');
@@ -201,6 +214,7 @@ export class Simulation {
     via: readonly string[],
     options: { readonly ignoreOld?: boolean } = {},
   ): PendingCommand {
+    refuseUnknown('', options, ['ignoreOld']);
     const targets = via.map((other): Address => this.#node(other).address);
     const ignoreOld = options.ignoreOld ?? false;
     return this.#running(id).command({ kind: 'join', targets, ignoreOld });
@@ -208,6 +222,7 @@ export class Simulation {
 
   /** Makes a node leave the cluster. Its process then ends, unless `stay` is set. */
   leave(id: string, options: { readonly stay?: boolean } = {}): PendingCommand {
+    refuseUnknown('', options, ['stay']);
     const node = this.#running(id);
     const { epoch } = node;
     const done = (): void => {
@@ -218,6 +233,7 @@ export class Simulation {
 
   /** Makes node `id` declare that member `name` has left. With `prune`, all nodes also remove that member. */
   forceLeave(id: string, name: string, options: { readonly prune?: boolean } = {}): PendingCommand {
+    refuseUnknown('', options, ['prune']);
     const prune = options.prune ?? false;
     return this.#running(id).command({ kind: 'force-leave', name, prune });
   }
@@ -269,6 +285,7 @@ export class Simulation {
    * With `thread: true`, only the engine's thread dies. The thread stays dead until {@link restart} is called.
    */
   crash(id: string, options: { readonly host?: boolean; readonly thread?: boolean } = {}): void {
+    refuseUnknown('', options, ['host', 'thread']);
     const node = this.#running(id);
     const reason = options.thread === true ? 'thread-lost' : 'crashed';
     this.#cluster.stopped(node, options.host === true ? 'host-down' : reason);
@@ -290,10 +307,12 @@ export class Simulation {
    * {@link SimulationError}. The option `what` describes the condition in that error's message.
    */
   runUntil(isDone: () => boolean, options: WaitOptions & { readonly what?: string } = {}): number {
+    refuseUnknown('', options, ['withinMs', 'everyMs', 'what']);
+    const holds = synchronous('runUntil', isDone);
     const begin = this.now;
     const end = begin + (options.withinMs ?? withinMsDefault);
     const everyMs = options.everyMs ?? everyMsDefault;
-    while (!isDone()) {
+    while (!holds()) {
       if (this.now >= end)
         this.#fail(`${options.what ?? 'the condition'} did not come true`, begin);
       this.#cluster.runTo(Math.min(end, this.now + everyMs));
@@ -303,6 +322,7 @@ export class Simulation {
 
   /** Lets time pass until all live nodes see the same cluster. Returns the virtual ms that passed. */
   runUntilConverged(options: WaitOptions & Partial<ConvergenceRules> = {}): number {
+    refuseUnknown('', options, ['withinMs', 'everyMs', 'gone']);
     const begin = this.now;
     const end = begin + (options.withinMs ?? withinMsDefault);
     const rules = { gone: options.gone ?? 'not-alive' } as const;
@@ -319,6 +339,7 @@ export class Simulation {
    * Returns the virtual ms that passed.
    */
   runUntilCataloguesConverged(options: WaitOptions = {}): number {
+    refuseUnknown('', options, ['withinMs', 'everyMs']);
     const begin = this.now;
     const end = begin + (options.withinMs ?? withinMsDefault);
     for (;;) {
@@ -336,6 +357,7 @@ export class Simulation {
 
   /** Describes one difference between the member lists of the live nodes; `undefined` if there is none. */
   difference(rules?: ConvergenceRules): string | undefined {
+    refuseUnknown('', rules ?? {}, ['gone']);
     return this.#convergence.difference(this.#cluster.nodes.values(), rules);
   }
 

@@ -39,7 +39,7 @@ it('stops that hand everything over at the same time report nothing', async () =
     copies: 3,
     own,
   });
-  await cluster.play({ steps: leaving.map((node) => ({ kind: 'crash', node, isGraceful: true })) });
+  await cluster.play({ steps: leaving.map((node) => ({ kind: 'stop', node })) });
   await cluster.until(() => leaving.every((node) => !cluster.isRunning(node)));
   expect(warnings.filter(({ text }) => text.startsWith('stopping'))).toEqual([]);
 });

@@ -9,7 +9,8 @@ import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/core/engine.ts';
 import type { Input } from '../../src/core/input.ts';
 import { createSimulation } from '../../src/testing/index.ts';
-import type { EngineFactory, Simulation, SimulationOptions } from '../../src/testing/index.ts';
+import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
+import type { EngineFactory } from '../../src/testing/nodes/world.ts';
 
 const nodes = 100;
 const servicesEach = 10;

@@ -1,5 +1,6 @@
 /** The conditions of a network link, and rules that change them. */
 
+import { refuseUnknown } from '../../options/known-options.ts';
 import type { Random } from '../../utils/random.ts';
 import { quantise } from '../nodes/node-clock.ts';
 
@@ -75,4 +76,11 @@ export function drawDelay(delay: Delay, random: Random): number {
     default:
       return delay satisfies never;
   }
+}
+
+const conditionNames = [...Object.keys(defaultConditions), 'isProxied', 'isRejected'];
+
+/** Throws `ERR_OPTION` for an unknown condition. `group` is the name of the option that holds the conditions, if any. */
+export function checkConditions(group: string, conditions: Partial<LinkConditions>): void {
+  refuseUnknown(group, conditions, conditionNames);
 }

@@ -62,18 +62,18 @@ export class ScenarioRun {
     const { faults } = simulation;
     switch (operation.kind) {
       case 'start-many':
-        return simulation.startMany(operation.count, operation);
+        return simulation.startMany(operation.count, optionsOf(operation, 'count'));
       case 'start':
-        simulation.start(operation);
+        simulation.start(optionsOf(operation));
         return undefined;
       case 'join':
         simulation.join(operation.node, operation.via);
         return undefined;
       case 'leave':
-        simulation.leave(operation.node, operation);
+        simulation.leave(operation.node, optionsOf(operation, 'node'));
         return undefined;
       case 'force-leave':
-        simulation.forceLeave(operation.node, operation.name, operation);
+        simulation.forceLeave(operation.node, operation.name, optionsOf(operation, 'node', 'name'));
         return undefined;
       case 'set-tags':
         simulation.setTags(operation.node, operation.tags);
@@ -88,16 +88,16 @@ export class ScenarioRun {
         simulation.deregister(operation.node, operation.ids);
         return undefined;
       case 'crash':
-        for (const node of operation.nodes) simulation.crash(node, operation);
+        for (const node of operation.nodes) simulation.crash(node, optionsOf(operation, 'nodes'));
         return undefined;
       case 'restart':
-        return simulation.restart(operation.node, operation);
+        return simulation.restart(operation.node, optionsOf(operation, 'node'));
       case 'pause':
         return faults.pause(operation.node, operation.forMs);
       case 'cut':
-        return faults.partition(operation.from, operation.to, operation);
+        return faults.partition(operation.from, operation.to, optionsOf(operation, 'from', 'to'));
       case 'isolate':
-        return faults.isolate(operation.nodes, operation);
+        return faults.isolate(operation.nodes, optionsOf(operation, 'nodes'));
       case 'heal':
         return faults.heal();
       case 'network':
@@ -165,6 +165,16 @@ export class ScenarioRun {
   #observers(ids: readonly string[] | undefined): readonly NodeView[] {
     return ids?.map((id) => this.#simulation.node(id)) ?? this.#simulation.liveNodes;
   }
+}
+
+/** The options in an operation: all its fields but `kind` and those in `names`. */
+function optionsOf<T extends Operation, Name extends keyof T = never>(
+  operation: T,
+  ...names: Name[]
+): Omit<T, Name | 'kind'> {
+  const isOption = ([name]: [string, unknown]): boolean =>
+    name !== 'kind' && !names.includes(name as Name);
+  return Object.fromEntries(Object.entries(operation).filter(isOption)) as Omit<T, Name | 'kind'>;
 }
 
 /** The ids of a member's services, as this node knows them. */

@@ -26,7 +26,7 @@ interface Stage {
 /** Returns the number of confirmed records. Throws if one is ever on no disk, or if the end is not in order. */
 export async function playLogStory(story: LogStory, backend: Backend): Promise<number> {
   const { nodes, steps } = story;
-  const joins = steps.filter((step) => step.kind === 'restart' && step.isNew).length;
+  const joins = steps.filter((step) => step.kind === 'add').length;
   await using network = await createNetwork(nodes.length + joins + 1);
   await using site = new Site(network, backend, nodes.length);
   if (backend === 'etcd') await site.startEtcd();
@@ -59,11 +59,11 @@ async function play(stage: Stage, step: LogStory['steps'][number]): Promise<void
   if (step.kind === 'pass') return pass(step.ms);
   if (step.kind === 'cut') return site.cut(step.nodes, step.way);
   if (step.kind === 'heal') return site.heal();
-  if (step.kind === 'restart' && step.isNew) await site.add(step.node);
-  if (step.kind === 'restart') return site.server(step.node).start();
+  if (step.kind === 'add') await site.add(step.node);
+  if (step.kind === 'restart' || step.kind === 'add') return site.server(step.node).start();
+  if (step.kind === 'stop') return site.server(step.node).stop();
   assert.ok(step.kind === 'crash', `real processes cannot play ${step.kind}`);
-  const server = site.server(step.node);
-  return step.isGraceful ? server.stop() : server.crash();
+  return site.server(step.node).crash();
 }
 
 async function playOnDisk(

@@ -1,7 +1,8 @@
 /** What may happen to a cluster whose nodes offer services, as stories that fast-check draws and shrinks. */
 
 import fc from 'fast-check';
-import { ScenarioRun, createSimulation } from '../../../src/testing/index.ts';
+import { createSimulation } from '../../../src/testing/index.ts';
+import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 import { waits } from '../../support/runner/waits.ts';
 import { canHappen, isAlive, stories, tell } from '../cluster/stories.ts';

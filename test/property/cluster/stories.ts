@@ -1,7 +1,9 @@
 /** What may happen to a cluster, as stories that fast-check draws, shrinks and prints. */
 
 import fc from 'fast-check';
-import { ScenarioRun, createSimulation, formatOperation } from '../../../src/testing/index.ts';
+import { createSimulation } from '../../../src/testing/index.ts';
+import { formatOperation } from '../../../src/testing/scenarios/operation.ts';
+import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 import { waits } from '../../support/runner/waits.ts';
 

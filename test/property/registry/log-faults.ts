@@ -130,7 +130,4 @@ export function logStoriesWithEveryFault(): Arbitrary<LogStory> {
   return fc.tuple(ofServers, ofDisks).map(merged).filter(usesBadDisks);
 }
 
-function kindOf(step: Fault | DiskFault): string {
-  if (step.kind === 'restart' && step.isNew) return 'add';
-  return step.kind === 'crash' && step.isGraceful ? 'stop' : step.kind;
-}
+const kindOf = ({ kind }: Fault | DiskFault): string => kind;

@@ -7,7 +7,7 @@ import type { Output } from '../../../src/core/output.ts';
 import { Tally } from '../../../src/core/tally.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
 import type { Member } from '../../../src/model/members/member.ts';
-import type { SimulatedEngine } from '../../../src/testing/index.ts';
+import type { SimulatedEngine } from '../../../src/testing/nodes/world.ts';
 import type { DrivenEngine } from '../../../src/workers/driver.ts';
 
 export class FakeEngine implements DrivenEngine, SimulatedEngine {

@@ -3,7 +3,7 @@
 import type { EngineOptions } from '../../../src/core/options.ts';
 import type { Output } from '../../../src/core/output.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
-import type { EngineFactory } from '../../../src/testing/index.ts';
+import type { EngineFactory } from '../../../src/testing/nodes/world.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { FakeEngine } from '../../support/fakes/fake-engine.ts';
 
