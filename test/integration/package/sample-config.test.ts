@@ -28,7 +28,7 @@ async function announced(...flags: readonly string[]) {
 
 describe('the shipped configuration', () => {
   it('turns on the registry, but announces no service and no role', async () => {
-    expect(await announced()).toEqual({ tags: ['folkmoot'], instances: [] });
+    expect(await announced()).toEqual({ tags: ['rg'], instances: [] });
   });
 
   it('has a sample whose services are registered once it is loaded', async () => {

@@ -15,15 +15,16 @@ import { waitFor } from '../../support/results/wait-for.ts';
 import { openOn } from './mirror/side-by-side.ts';
 import { FakeServer } from './fake-backend.ts';
 
-const ip = '127.0.0.1';
+/** The fake store gives its nodes another address, so a server on loopback must name its own. */
+const address = '127.0.0.1';
 const check = { intervalMs: 100, rise: 1, fall: 1, deregisterCriticalAfterMs: 100 };
 
 /** Serves `web`, and lets it expire. */
 async function expired(registry: Registry) {
   const database = { isUp: true, questions: 0 };
   const health = () => ((database.questions += 1), database.isUp);
-  const options = { health, check, eventLoopCheck: false, drainGraceMs: 0 } as const;
-  const served = await registry.serve('web', createServer().listen(0, ip), options);
+  const options = { health, check, eventLoopCheck: false, drainGraceMs: 0, address } as const;
+  const served = await registry.serve('web', createServer().listen(0, address), options);
   await served.registration?.update({ tags: ['v2'] });
   await registry.waitFor('web');
   database.isUp = false;
@@ -71,8 +72,8 @@ describe.concurrent('a served server', () => {
     store.refuse = () => new FolkmootError('ERR_BACKEND', 'no', {});
     await using registry = await openOn(store, 'a');
     const server = createServer();
-    await using served = await registry.serve('web', server, { drainGraceMs: 0 });
-    await once(server.listen(0, ip), 'listening');
+    await using served = await registry.serve('web', server, { drainGraceMs: 0, address });
+    await once(server.listen(0, address), 'listening');
     await expect(served.registered).rejects.toMatchObject({ code: 'ERR_BACKEND' });
     store.refuse = () => undefined;
     await waitFor(() => served.registration);
