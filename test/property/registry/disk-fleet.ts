@@ -1,0 +1,147 @@
+/** Servers that keep partitions on disks, and write and read them as the manual says. */
+
+import type { ServiceInstance } from '../../../src/registry/api.ts';
+import type { OwnOptions } from '../../../src/registry/partitions/api.ts';
+import { Server, Time } from '../../unit/registry/partitions/world.ts';
+import { LaggingNetwork } from './lagging-network.ts';
+
+export interface FleetOptions {
+  readonly count: number;
+  readonly copies: number;
+  /** How long it takes to copy a file. */
+  readonly copyMs: number;
+  /** How late each server hears of the others. The list repeats. */
+  readonly lagsMs: readonly number[];
+}
+
+export interface Disk {
+  /** The name of the server that uses it, or has used it last. */
+  name: string;
+  server?: Server | undefined;
+  note?: string;
+  /** The records of each partition. */
+  readonly files: Map<number, Set<number>>;
+}
+
+const saveMs = 10;
+const syncMs = 100;
+
+export class DiskFleet {
+  readonly time = new Time();
+  readonly network = new LaggingNetwork(this.time);
+  readonly disks: Disk[] = [];
+  /** When a server last began or ceased to hold a partition. */
+  changedAt = 0;
+  readonly #options: FleetOptions;
+  #serial = 0;
+
+  constructor(options: FleetOptions) {
+    this.#options = options;
+  }
+
+  get running(): (Disk & { server: Server })[] {
+    return this.disks.filter((disk): disk is Disk & { server: Server } => !!disk.server);
+  }
+
+  async add(): Promise<void> {
+    const disk = { name: `n${this.disks.length}`, files: new Map() };
+    this.disks.push(disk);
+    await this.start(disk);
+  }
+
+  async start(disk: Disk): Promise<void> {
+    const { count, copies, lagsMs } = this.#options;
+    const server = new Server(this.time, disk.name, { count, copies });
+    disk.server = server;
+    server.change({ epoch: (this.#serial += 1) });
+    this.network.join(server, lagsMs[this.disks.indexOf(disk) % lagsMs.length]!);
+    server.partitions.holders$.subscribe(() => (this.changedAt = this.time.now()));
+    await server.partitions.own(this.#callsOf(disk, server));
+  }
+
+  end(disk: Disk, how: 'left' | 'crashed' | 'silent'): void {
+    const { server } = disk;
+    if (server === undefined) return;
+    disk.server = undefined;
+    this.network.remove(server, how);
+    server.partitions.close();
+  }
+
+  /** Returns the record if it is confirmed. */
+  write(through: Server, partition: number): number | undefined {
+    const record = (this.#serial += 1);
+    const { answering, quorum } = this.#ask(through, partition);
+    for (const { files, server } of answering) {
+      const isReached = ({ node }: ServiceInstance) => answering.some(({ name }) => name === node);
+      files.get(partition)!.add(record);
+      if (!server.partitions.holdersOfPartition(partition).every(isReached)) {
+        server.partitions.requestSync(partition);
+      }
+    }
+    return answering.length >= quorum ? record : undefined;
+  }
+
+  /** The records that a read can miss, if the holders answer in the worst order. `undefined` if the read fails. */
+  read(through: Server, partition: number, records: readonly number[]): number[] | undefined {
+    const { answering, quorum } = this.#ask(through, partition);
+    const needed = Math.max(quorum, through.partitions.holdersOfPartition(partition).length - 1);
+    if (answering.length < needed) return undefined;
+    const lacking = (record: number) =>
+      answering.filter(({ files }) => !files.get(partition)!.has(record));
+    return records.filter((record) => lacking(record).length >= needed);
+  }
+
+  #ask(through: Server, partition: number) {
+    const answering = through.partitions
+      .holdersOfPartition(partition)
+      .flatMap((holder) => this.#holding(through, holder, partition) ?? []);
+    const asked = [through, ...answering.map(({ server }) => server)];
+    const quorums = asked.map(({ partitions }) => partitions.quorumOf(partition));
+    return { answering, quorum: Math.max(2, ...quorums) };
+  }
+
+  #holding(from: Server, { node }: ServiceInstance, partition: number) {
+    const server = this.network.reach(from.instance.node, node);
+    if (!server?.partitions.holds(partition)) return undefined;
+    return this.running.find((disk) => disk.server === server);
+  }
+
+  #callsOf(disk: Disk, server: Server): OwnOptions {
+    const { files } = disk;
+    const work = async (ms: number): Promise<void> => {
+      await this.time.pause(ms);
+      if (disk.server !== server) throw new Error('the process has ended');
+    };
+    const fileOf = (holder: ServiceInstance, partition: number): Set<number> => {
+      const file = this.#holding(server, holder, partition)?.files.get(partition);
+      if (file === undefined) throw new Error('ECONNREFUSED');
+      return file;
+    };
+    return {
+      id: 'log',
+      stored: [...files.keys()],
+      note: disk.note,
+      saveNote: async (text) => {
+        await work(saveMs);
+        disk.note = text;
+      },
+      acquire: async (partition, { from }) => {
+        const file = files.get(partition) ?? new Set();
+        files.set(partition, file);
+        const records = from.flatMap((holder) => [...fileOf(holder, partition)]);
+        await work(from.length > 0 ? this.#options.copyMs : saveMs);
+        for (const holder of from) fileOf(holder, partition);
+        for (const record of records) file.add(record);
+      },
+      sync: async (partition, { to }) => {
+        const records = [...(files.get(partition) ?? [])];
+        await work(syncMs);
+        for (const holder of to) {
+          const file = fileOf(holder, partition);
+          for (const record of records) file.add(record);
+        }
+      },
+      release: (partition) => files.delete(partition),
+    };
+  }
+}

@@ -1,0 +1,86 @@
+/** Passes the records of servers on, as gossip does: late, not across a cut, and with a suspicion before each failure. */
+
+import type { ServiceInstance } from '../../../src/registry/api.ts';
+import type { Server, Time } from '../../unit/registry/partitions/world.ts';
+
+interface Reader {
+  readonly server: Server;
+  readonly lagMs: number;
+  readonly records: Map<string, ServiceInstance>;
+}
+
+/** A silent server is suspected after half of this time. */
+export const detectionMs = 5_000;
+
+export class LaggingNetwork {
+  readonly #time: Time;
+  readonly #readers = new Map<string, Reader>();
+  #behindCut: readonly string[] = [];
+
+  constructor(time: Time) {
+    this.#time = time;
+  }
+
+  /** The running server of this name, if `from` reaches it. */
+  reach(from: string, name: string): Server | undefined {
+    const isNear = this.#behindCut.includes(from) === this.#behindCut.includes(name);
+    return isNear ? this.#readers.get(name)?.server : undefined;
+  }
+
+  join(server: Server, lagMs: number): void {
+    const { node } = server.instance;
+    this.#readers.set(node, { server, lagMs, records: new Map() });
+    server.onPublish = () => this.#publish(server);
+    for (const reader of this.#readers.values()) this.#publish(reader.server);
+  }
+
+  /** The others learn at once of a process that has left or crashed, and late of a machine without power. */
+  remove(server: Server, how: 'left' | 'crashed' | 'silent'): void {
+    const { node } = server.instance;
+    this.#readers.delete(node);
+    server.onPublish = () => {};
+    for (const [name, reader] of this.#readers) {
+      if (this.reach(node, name) === undefined) continue;
+      if (how === 'left') this.#time.after(reader.lagMs, () => this.#show(reader, node, undefined));
+      else this.#fail(reader, node, how === 'crashed' ? reader.lagMs : detectionMs);
+    }
+  }
+
+  /** Replaces the cut. Without names, heals it. */
+  cut(names: readonly string[]): void {
+    this.#behindCut = names;
+    for (const [name, reader] of this.#readers) {
+      this.#publish(reader.server);
+      for (const other of this.#readers.keys()) {
+        if (this.reach(name, other) === undefined) this.#fail(reader, other, detectionMs);
+      }
+    }
+  }
+
+  #publish({ instance }: Server): void {
+    for (const [name, reader] of this.#readers) {
+      if (name === instance.node || this.reach(instance.node, name) === undefined) continue;
+      this.#time.after(reader.lagMs, () => this.#show(reader, instance.node, instance));
+    }
+  }
+
+  #fail(reader: Reader, node: string, afterMs: number): void {
+    this.#time.after(Math.max(reader.lagMs, afterMs / 2), () => {
+      const last = reader.records.get(node);
+      const speaker = this.reach(reader.server.instance.node, node);
+      if (last === undefined || speaker?.instance.epoch === last.epoch) return;
+      const suspect = { ...last, nodeStatus: 'suspect' } as const;
+      this.#show(reader, node, suspect);
+      this.#time.after(afterMs / 2, () => {
+        if (reader.records.get(node) === suspect) this.#show(reader, node, undefined);
+      });
+    });
+  }
+
+  #show({ server, records }: Reader, node: string, record: ServiceInstance | undefined): void {
+    if (records.get(node) === record) return;
+    if (record === undefined) records.delete(node);
+    else records.set(node, record);
+    server.see([...records.values()]);
+  }
+}

@@ -1,0 +1,56 @@
+/** With three copies or more on disks, a read has every confirmed record or fails, and a majority of the disks serves. */
+
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+
+import { cases } from '../../support/runner/cases.ts';
+import { expectOverall } from '../../support/runner/counterexample.ts';
+import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
+import type { Outcome, QuorumStory } from './quorum-story.ts';
+
+const step = fc.tuple(
+  fc.constantFrom(...actions, 'start', 'cut', 'add'),
+  fc.nat(511),
+  fc.constantFrom(settledMs, 0, 300, 1_000, 4_000, 12_000, settledMs),
+);
+const stories = fc.record({
+  copies: fc.constantFrom(3, 3, 3, 4, 5),
+  spare: fc.nat(2),
+  copyMs: fc.constantFrom(50, 2_500),
+  lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
+  steps: fc.array(step, { maxLength: 14, size: 'max' }),
+});
+
+// The back-off of the calls has jitter.
+const { random } = Math;
+beforeEach(() => void (Math.random = () => 0.5));
+afterEach(() => void (Math.random = random));
+
+/** Returns the sums of all stories. */
+async function assertNone(
+  faults: 'staleReads' | 'needlessWaits',
+  examples: readonly QuorumStory[],
+): Promise<Outcome['counts']> {
+  const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 };
+  const property = fc.asyncProperty<[QuorumStory]>(stories, async (story) => {
+    const outcome = await playQuorumStory(story);
+    for (const name of Object.keys(sums) as (keyof typeof sums)[])
+      sums[name] += outcome.counts[name];
+    expect(outcome[faults].slice(0, 1)).toEqual([]);
+  });
+  const numRuns = examples.length + cases(200);
+  await fc.assert(property, { numRuns, examples: examples.map((story) => [story]) });
+  return sums;
+}
+
+describe('under crashes, power losses, cuts, new names, planned restarts, and added and removed servers', () => {
+  it('no read of a partition succeeds without a record that was confirmed before it began', async () => {
+    const { reads, failedReads } = await assertNone('staleReads', []);
+    expectOverall(() => expect([reads > failedReads, failedReads > 0]).toEqual([true, true]));
+  });
+
+  it('a partition has a holder whenever most of its disks reach each other, and after each allowed stop', async () => {
+    const { majorities, allowedStops } = await assertNone('needlessWaits', []);
+    expectOverall(() => expect([majorities > 500, allowedStops > 10]).toEqual([true, true]));
+  });
+});

@@ -1,0 +1,229 @@
+/** Plays faults on a fleet with disks, and notes each stale read and each partition that waits without need. */
+
+import { DiskFleet } from './disk-fleet.ts';
+import type { Disk, FleetOptions } from './disk-fleet.ts';
+import { detectionMs } from './lagging-network.ts';
+
+export const actions = [
+  'crash',
+  'power loss',
+  'power loss of all',
+  'start',
+  'start all',
+  'start under a new name',
+  'cut',
+  'heal',
+  'planned restart',
+  'allowed stop',
+  'add',
+  'remove',
+] as const;
+
+/** `pick` chooses a server. For a cut, its bits choose several. */
+export type Step = readonly [action: (typeof actions)[number], pick: number, waitMs: number];
+
+export interface QuorumStory extends Omit<FleetOptions, 'count'> {
+  /** The servers at the start, beyond `copies`. */
+  readonly spare: number;
+  readonly steps: readonly Step[];
+}
+
+export interface Outcome {
+  readonly staleReads: string[];
+  readonly needlessWaits: string[];
+  readonly counts: Record<'reads' | 'failedReads' | 'majorities' | 'allowedStops', number>;
+}
+
+/** Long enough for a stop, a failure, `graceMs` and a copy. */
+export const settledMs = 30_000;
+const all = [0, 1, 2];
+const disksMax = 9;
+
+export async function playQuorumStory(story: QuorumStory): Promise<Outcome> {
+  const stage = new Stage(story);
+  await stage.play();
+  return stage.outcome;
+}
+
+class Stage {
+  readonly outcome: Outcome = {
+    staleReads: [],
+    needlessWaits: [],
+    counts: { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 },
+  };
+  readonly #story: QuorumStory;
+  readonly #fleet: DiskFleet;
+  readonly #confirmed = all.map((): number[] => []);
+  /**
+   * A partition's disks are those that have held it since it was last in place. The news of a change takes up to a second,
+   * so `latest` has followed it at once, and `earlier` not yet.
+   */
+  readonly #disksOf = all.map(() => ({ latest: new Set<Disk>(), earlier: new Set<Disk>() }));
+  #step = 'the start';
+
+  constructor(story: QuorumStory) {
+    this.#story = story;
+    this.#fleet = new DiskFleet({ ...story, count: all.length });
+  }
+
+  async play(): Promise<void> {
+    const { copies, spare, steps } = this.#story;
+    for (let made = 0; made < copies + spare; made += 1) await this.#fleet.add();
+    await this.#pass(8_000);
+    const recovery: Step[] = [
+      ['heal', 0, 21_000],
+      ['start all', 0, settledMs],
+    ];
+    for (const [at, [action, pick, waitMs]] of [...steps, ...recovery].entries()) {
+      this.#step = `step ${at} (${action})`;
+      await this.#act(action, pick);
+      await this.#pass(waitMs);
+      if (waitMs >= settledMs) this.#demandHolders();
+    }
+    for (const disk of this.#fleet.disks) this.#fleet.end(disk, 'crashed');
+  }
+
+  async #act(action: Step[0], pick: number): Promise<void> {
+    const fleet = this.#fleet;
+    const { running } = fleet;
+    const down = fleet.disks.filter(({ server }) => server === undefined);
+    const [up, off] = [running[pick % running.length], down[pick % down.length]];
+    switch (action) {
+      case 'crash':
+        return up && fleet.end(up, 'crashed');
+      case 'power loss':
+        return up && fleet.end(up, 'silent');
+      case 'power loss of all':
+        return running.forEach((disk) => fleet.end(disk, 'silent'));
+      case 'start under a new name':
+        return off && fleet.start(Object.assign(off, { name: `${off.name}x` }));
+      case 'start':
+        return off && fleet.start(off);
+      case 'start all':
+        for (const disk of down) await fleet.start(disk);
+        return;
+      case 'cut':
+        // The manual's exception: a cut within a second of a change of holders.
+        while (fleet.time.now() - fleet.changedAt < 1_000) await this.#pass(250);
+        return fleet.network.cut(
+          fleet.disks.flatMap(({ name }, at) => ((pick >> at) & 1 ? name : [])),
+        );
+      case 'heal':
+        return fleet.network.cut([]);
+      case 'planned restart':
+      case 'remove':
+        return up && this.#stop(up, action === 'planned restart');
+      case 'allowed stop':
+        return this.#stopIfAllowed(pick);
+      case 'add': {
+        // The manual's exception: as many unused disks as `copies` that meet alone.
+        const unused = fleet.disks.filter(({ note }) => note === undefined).length;
+        if (unused + 1 < this.#story.copies && fleet.disks.length < disksMax) await fleet.add();
+        return;
+      }
+      default:
+        return action satisfies never;
+    }
+  }
+
+  #stop(disk: Disk, isPlanned: boolean): void {
+    const { server } = disk;
+    if (server?.instance.mode !== 'serving') return;
+    if (isPlanned) void server.partitions.planRestart();
+    void server.stop().then(() => {
+      if (disk.server !== server) return;
+      // A server that has handed over keeps its files if too few others remain, but they go on without it.
+      for (const partition of server.claim?.restartMs === 0 ? all : []) {
+        const heirs = this.#holdersOf(partition).filter((one) => one !== disk);
+        if (heirs.length > 0 && !server.partitions.holds(partition))
+          this.#disksOf[partition]!.latest.delete(disk);
+      }
+      this.#fleet.end(disk, 'left');
+    });
+  }
+
+  async #stopIfAllowed(pick: number): Promise<void> {
+    // As the manual says, the answer lags behind a fault.
+    await this.#pass(detectionMs + 1_000);
+    const { running } = this.#fleet;
+    const disk = running[pick % running.length];
+    const servers = disk?.server.partitions.status()?.servers ?? [];
+    if (!disk || !servers.find(({ node }) => node === disk.name)?.canStop) return;
+    if (running.some(({ server }) => server.instance.mode !== 'serving')) return;
+    const served = all.filter((partition) => this.#holdersOf(partition).length > 0);
+    if (pick % 2 === 0) this.#fleet.end(disk, 'silent');
+    else this.#stop(disk, true);
+    this.outcome.counts.allowedStops += 1;
+    await this.#pass(settledMs);
+    for (const partition of served) this.#demandHolder(partition);
+  }
+
+  #demandHolders(): void {
+    const { running, network } = this.#fleet;
+    for (const partition of all) {
+      const meetsMost = ({ name }: Disk): boolean =>
+        Object.values(this.#disksOf[partition]!).every(
+          (disks) =>
+            [...disks].filter((disk) => network.reach(name, disk.name)).length > disks.size / 2,
+        );
+      if (!running.some(meetsMost)) continue;
+      this.outcome.counts.majorities += 1;
+      this.#demandHolder(partition);
+    }
+  }
+
+  #demandHolder(partition: number): void {
+    if (this.#holdersOf(partition).length > 0) return;
+    this.outcome.needlessWaits.push(`after ${this.#step}, partition ${partition} has no holder`);
+  }
+
+  /** Looks often just after a fault, and less often later. */
+  async #pass(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms;) {
+      const tickMs = Math.min(ms - passed, 50 + passed / 3);
+      await this.#fleet.time.run(tickMs);
+      passed += tickMs;
+      for (const partition of all) {
+        this.#use(partition);
+        this.#track(partition);
+      }
+    }
+  }
+
+  #use(partition: number): void {
+    const { counts, staleReads } = this.outcome;
+    const confirmed = this.#confirmed[partition]!;
+    for (const { name, server } of this.#fleet.running) {
+      const missed = this.#fleet.read(server, partition, confirmed);
+      counts[missed === undefined ? 'failedReads' : 'reads'] += 1;
+      if (missed?.length)
+        staleReads.push(`after ${this.#step}, ${name} reads partition ${partition}`);
+    }
+    // The servers take turns, so each side of a cut tries to write.
+    const { running } = this.#fleet;
+    const writer = running[(counts.reads + counts.failedReads + partition) % (running.length + 1)];
+    const record = writer && this.#fleet.write(writer.server, partition);
+    if (record !== undefined) confirmed.push(record);
+  }
+
+  #track(partition: number): void {
+    const { time, changedAt, network } = this.#fleet;
+    const { latest, earlier } = this.#disksOf[partition]!;
+    const holders = this.#holdersOf(partition);
+    const isSound = ({ name, server }: Disk): boolean =>
+      server?.claim?.unsynced.has(partition) === false &&
+      network.reach(name, holders[0]!.name) !== undefined;
+    if (holders.length >= this.#story.copies && holders.every(isSound)) {
+      latest.clear();
+      if (time.now() - changedAt > 1_000) earlier.clear();
+    }
+    for (const disks of [latest, earlier]) {
+      for (const disk of holders) disks.add(disk);
+      for (const disk of disks) if (!disk.files.has(partition)) disks.delete(disk);
+    }
+  }
+
+  #holdersOf(partition: number): Disk[] {
+    return this.#fleet.running.filter(({ server }) => server.partitions.holds(partition));
+  }
+}
