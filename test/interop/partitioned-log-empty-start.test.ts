@@ -20,6 +20,7 @@ it('new servers and one that has handed everything over start no partition empty
   await servers.stop(['a']);
   await servers.kill(['b', 'c', 'd']);
   await servers.startWithoutData(['a', 'e', 'f']);
-  await servers.start(['b']);
+  // One disk of three is a minority, which waits.
+  await servers.start(['b', 'c']);
   expect(await load.end()).toEqual({ confirmed, found: confirmed });
 }, 300_000);
