@@ -1,0 +1,176 @@
+/** A minority of a partition's copies waits, says for whom, and goes on as soon as it can. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+
+import { readinessOf } from '../../src/registry/index.ts';
+import { diskCluster } from './disk-cluster.ts';
+import type { DiskSetting } from './disk-cluster.ts';
+
+const abc = ['a', 'b', 'c'];
+const command = 'folkmoot partitions -give-up=log';
+
+describe('a new cluster', () => {
+  it('is not ready with too few servers, says how many it needs, and forms when they come', async () => {
+    const { cluster, at, status, warnings } = await diskCluster({ nodes: ['a'], copies: 3 });
+    await cluster.run(15_000);
+    const text = `a new cluster needs 3 servers, and has 1: start more, or run ${command}`;
+    expect(readinessOf(at('a').registry).status).toBe('starting');
+    expect(status('a').partitions[0]?.reason).toContain(text);
+    expect(warnings.map((one) => one.text)).toEqual([expect.stringContaining(text)]);
+    for (const name of 'bc') cluster.add(name);
+    await cluster.run(5_000);
+    expect(abc.map((name) => readinessOf(at(name).registry).isReady)).toEqual([true, true, true]);
+  });
+
+  it('finishes after a power loss in its first acquire, when all founders are back', async () => {
+    const setting: DiskSetting = { nodes: abc, copies: 3, open: () => pause(60_000) };
+    const { cluster, all, diskOf, restart, status, expectKept, write } = await diskCluster(setting);
+    for (const name of abc) cluster.crash(name, { host: true });
+    for (const name of abc) diskOf(name).set(0, new Set());
+    setting.open = undefined;
+    await restart('ab');
+    expect(status('a').partitions.map(({ awaited }) => awaited)).toEqual(all.map(() => ['c']));
+    await restart('c');
+    write('confirmed');
+    expectKept('confirmed', 3);
+  });
+});
+
+describe('with three copies', () => {
+  it('the last copy waits, names the others, and serves again when one returns', async () => {
+    const { cluster, at, status, warnings, restart } = await diskCluster({ nodes: abc, copies: 3 });
+    cluster.crash('b');
+    await cluster.run(5_000);
+    expect(at('a').partitions.quorumOf(0)).toBe(2);
+    cluster.crash('c');
+    await cluster.run(45_000);
+    const text = `bring back the disk of b or c, or accept the loss with ${command}`;
+    expect([at('a').partitions.holds(0), at('a').partitions.quorumOf(0)]).toEqual([false, 2]);
+    expect(readinessOf(at('a').registry).status).toBe('starting');
+    expect(status('a').partitions[0]).toMatchObject({
+      conditions: ['no-holder'],
+      awaited: ['b', 'c'],
+      reason: expect.stringContaining(text),
+    });
+    expect(warnings.at(-1)?.text).toBe(`partitions wait for their data: ${text}`);
+    await restart('b');
+    expect(status('a').counts['no-holder']).toBe(0);
+    expect(readinessOf(at('a').registry).status).toBe('ready');
+  });
+
+  it('a server that has stopped breaks the tie after another has died', async () => {
+    const { cluster, all, holdersOf, restart } = await diskCluster({ nodes: abc, copies: 3 });
+    await cluster.stop('a');
+    await cluster.run(20_000);
+    cluster.crash('b');
+    await cluster.run(30_000);
+    await restart('a');
+    expect(all.map((one) => holdersOf(one).sort().join(''))).toEqual(all.map(() => 'ac'));
+  });
+
+  it('disks resume under new names', async () => {
+    const setting: DiskSetting = { nodes: abc, copies: 3 };
+    const { cluster, write, expectKept } = await diskCluster(setting);
+    write('confirmed');
+    for (const name of abc) cluster.crash(name);
+    setting.diskNameOf = (name) => name.charAt(0);
+    for (const name of abc) cluster.add(`${name}2`);
+    await cluster.run(20_000);
+    expectKept('confirmed', 3);
+  });
+
+  it('a stop that is allowed during the planned restart of a replaced server leaves holders', async () => {
+    const { cluster, status } = await diskCluster({ nodes: [...abc, 'd'], copies: 3, count: 16 });
+    const restart = async (name: string): Promise<void> => {
+      await cluster.call(name, (app) => app.partitions.planRestart({ withinMs: 600_000 }));
+      await cluster.stop(name);
+    };
+    await restart('a');
+    cluster.add('e');
+    await cluster.run(30_000);
+    const { node = '' } = status('e').servers.find(({ canStop }) => canStop) ?? {};
+    await restart(node);
+    await cluster.run(15_000);
+    expect(status([...cluster.apps.keys()][0]!).counts['no-holder']).toBe(0);
+  });
+
+  it('sound partitions resume at once beside a thousand lost ones', { tags: 'long' }, async () => {
+    const nodes = [...abc, 'd'];
+    const { cluster, all, diskOf, wipe, status } = await diskCluster({
+      nodes,
+      copies: 3,
+      count: 4_096,
+    });
+    const sound = all.filter((one) => diskOf('c').has(one) && diskOf('d').has(one));
+    for (const name of nodes) cluster.crash(name);
+    for (const name of 'ab') wipe(name);
+    for (const name of nodes) cluster.restart(name);
+    await cluster.run(3_000);
+    const served = status('c').partitions.filter(({ holders }) => holders.length > 0);
+    expect(served.map(({ partition }) => partition)).toEqual(sound);
+  });
+
+  it(
+    'thousands of partitions resume in one round after a restart of all',
+    { tags: 'long' },
+    async () => {
+      const nodes = [...abc, 'd', 'e'];
+      const { cluster, status } = await diskCluster({ nodes, copies: 3, count: 4_096 });
+      for (const name of nodes) cluster.crash(name);
+      for (const name of nodes) cluster.restart(name);
+      await cluster.run(2_000);
+      expect(status('a').counts['no-holder']).toBe(0);
+    },
+  );
+});
+
+describe('with one copy', () => {
+  it.each(['a', 'b'])('one holder goes on if the other, %s, dies during a move', async (dead) => {
+    const setting: DiskSetting = { nodes: ['a'], copies: 1 };
+    const { cluster, all, at, holdersOf } = await diskCluster(setting);
+    cluster.add('b');
+    await cluster.until(() => all.some((one) => holdersOf(one).length === 2));
+    await cluster.run(500);
+    const { partitions } = at(dead === 'a' ? 'b' : 'a');
+    const held = all.filter((one) => partitions.holds(one));
+    cluster.crash(dead);
+    await cluster.run(30_000);
+    expect(all.filter((one) => partitions.holds(one))).toEqual(held);
+  });
+
+  it('a restored file waits until it is given up, and then has the origin stored', async () => {
+    const { cluster, calls, diskOf, restart, expectKept, write } = await diskCluster({
+      nodes: abc,
+      copies: 1,
+    });
+    write('confirmed');
+    cluster.crash('c');
+    await cluster.run(30_000);
+    await cluster.stop('b');
+    for (const [partition, records] of diskOf('c')) diskOf('b').set(partition, records);
+    await restart('b');
+    calls.length = 0;
+    const givenUp = await cluster.call('b', (app) => app.partitions.giveUp());
+    await cluster.run(10_000);
+    expect(new Set(givenUp)).toEqual(new Set(diskOf('c').keys()));
+    expect(calls.filter((call) => /stored|lost/.test(call))).toEqual(
+      givenUp.map(() => 'b acquire stored'),
+    );
+    expectKept('confirmed', 1);
+  });
+});
+
+it('a disk without a note, on which only some partitions have a file, ends with all of them served', async () => {
+  const setting: DiskSetting = { nodes: ['a'], copies: 1 };
+  const { cluster, diskOf, read, wipe, restart, status } = await diskCluster(setting);
+  cluster.crash('a');
+  wipe('a');
+  diskOf('a').set(3, new Set(['confirmed']));
+  for (const own of [{ startEmpty: 'always' } as const, {}]) {
+    setting.own = () => own;
+    await restart('a');
+    expect([status('a').counts['no-holder'], read('a', 3)]).toEqual([0, ['confirmed']]);
+    cluster.crash('a');
+  }
+});
