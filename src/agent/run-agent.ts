@@ -25,8 +25,7 @@ import type { ResolvedAgent } from './config/resolve-config.ts';
 import { expiryWarnings } from './config/resolve-http.ts';
 import type { AgentSignal } from './process-signals.ts';
 
-export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
-  Partial<Pick<AgentFlags, 'ignored'>>;
+export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'>;
 
 /** Time limit for leaving the cluster after a signal, as in Serf. */
 export const gracefulLeaveMsMax = 3_000;
@@ -40,12 +39,6 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
   const heard = host.signals.subscribe(signals);
   const running = new Deferred<RunningAgent>();
   try {
-    const [stray] = flags.ignored ?? [];
-    if (stray !== undefined) {
-      console.complain(
-        `'${stray}' is not a flag. It and all later arguments are ignored, as in Serf.`,
-      );
-    }
     const loader = new ConfigLoader(flags, host);
     const resolved = await abortable(loader.load(), stop.signal);
     const reloadOnRequest = async (): Promise<void> => (await running.promise).reload();

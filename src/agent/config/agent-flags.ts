@@ -1,6 +1,6 @@
 /** Turns the flags of `folkmoot agent` and `folkmoot validate` into configuration. */
 
-import { shownAddress } from '../../system/secrets/secrets.ts';
+import { booleanOf } from '../../options/boolean-text.ts';
 import { isHelpFlag, readFlags } from '../read-flags.ts';
 import { configError } from './config-error.ts';
 import { describeKey } from './config-key.ts';
@@ -21,15 +21,13 @@ export interface AgentFlags {
   readonly flags: readonly ConfigSource[];
   /** Whether to show the help instead of starting an agent. */
   readonly help: boolean;
-  /** The arguments that were ignored. Parsing stops at the first argument that is not a flag. */
-  readonly ignored: readonly string[];
   /** `validate -elsewhere`: the configuration is for another machine. */
   readonly isElsewhere?: true;
 }
 
 /**
- * Parses the flags up to the first argument that is not a flag, as Serf does. With `isValidating`, such an argument names
- * a configuration file or folder instead. Throws `ERR_OPTION`.
+ * Parses the flags. An argument that is not a flag is refused, because Serf would drop it and all flags behind it. With
+ * `isValidating`, such an argument names a configuration file or folder instead. Throws `ERR_OPTION`.
  */
 export function parseAgentFlags(
   args: readonly string[],
@@ -38,17 +36,16 @@ export function parseAgentFlags(
   const files: string[] = [];
   const flags: ConfigSource[] = [];
   let isElsewhere = false;
-  for (const { at, text, flag, value } of readFlags(args, needsValue)) {
-    if (flag === undefined && !isValidating) {
-      // The first of them is logged. It is often the second word of a seed without quotes, such as `token=…`.
-      return { files, flags, help: false, ignored: [shownAddress(text), ...args.slice(at + 1)] };
-    }
-    if (isHelpFlag(flag)) return { files, flags, help: true, ignored: [] };
+  let lastFlag: string | undefined;
+  for (const { text, flag, value } of readFlags(args, needsValue)) {
+    if (flag === undefined && !isValidating) throw strayWord(text, lastFlag);
+    if (isHelpFlag(flag)) return { files, flags, help: true };
     if (flag === undefined) {
       files.push(text);
       continue;
     }
     const where = `-${flag}`;
+    lastFlag = where;
     if (value === undefined && needsValue(flag)) {
       throw configError(where, `it needs a value: ${where}=…`);
     }
@@ -62,7 +59,19 @@ export function parseAgentFlags(
       if (parsed !== undefined) flags.push({ where, config: { [name]: parsed } });
     }
   }
-  return { files, flags, help: false, ignored: [], ...(isElsewhere && { isElsewhere }) };
+  return { files, flags, help: false, ...(isElsewhere && { isElsewhere }) };
+}
+
+/** Does not show the word, which is often a secret: a key behind `-encrypt= `, or the token of a seed without quotes. */
+function strayWord(text: string, lastFlag: string | undefined): Error {
+  if (lastFlag === undefined) {
+    return configError('the first argument', 'it is not a flag. For a file, write -config-file=….');
+  }
+  const remedy =
+    booleanOf(text) === undefined
+      ? 'Remove it, or put quotes around a value that has spaces.'
+      : `Write a boolean as ${lastFlag}=${text}.`;
+  return configError(lastFlag, `the word behind it is not a flag. ${remedy}`);
 }
 
 function needsValue(flag: string): boolean {

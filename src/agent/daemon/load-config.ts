@@ -81,6 +81,6 @@ function missingKey(files: readonly ConfigSource[], config: AgentConfig): readon
     .map(({ where }) => where);
   if (empty.length === 0 || (config.encryptKey ?? config.keyringFile) !== undefined) return [];
   return [
-    `No key is set, so the agent runs unencrypted. If the key was in ${empty.join(' or ')}, restore that file and restart the agent.`,
+    `No key is set. If the key was in ${empty.join(' or ')}, restore that file and start the agent again.`,
   ];
 }

@@ -2,7 +2,8 @@
 
 import type { NodeStats } from '../../index.ts';
 import type { Address } from '../../model/addresses/address.ts';
-import { isReachable, openPortText } from '../../node/open-port.ts';
+import type { NodeInternals } from '../../node/internals.ts';
+import { isReachable, needlessOptOutText, openPortText } from '../../node/open-port.ts';
 import type { Freeze } from '../../registry/api.ts';
 import type { Finding } from './examination.ts';
 
@@ -68,6 +69,16 @@ export function accessFindings(
   const remedy =
     'give all members a key (folkmoot keygen, then -encrypt), or close the port to strangers';
   return [{ check: 'access', verdict: 'warn', text: openPortText(bound), remedy }];
+}
+
+/** Warns if only the key keeps strangers out, because the refusal to start without one is turned off. */
+export function optOutFindings(
+  { encrypted }: Pick<NodeStats, 'encrypted'>,
+  { allowUnencrypted, limits }: Pick<NodeInternals, 'allowUnencrypted' | 'limits'>,
+): readonly Finding[] {
+  if (!encrypted || !allowUnencrypted) return [];
+  const remedy = 'remove that setting';
+  return [{ check: 'access', verdict: 'warn', text: needlessOptOutText(limits), remedy }];
 }
 
 /** Checks that the UDP receive buffer has at least `wanted` bytes. If the size is unknown (0), the check passes. */

@@ -349,11 +349,9 @@ describe.concurrent('a reload', () => {
 });
 
 describe.concurrent('an agent that is started with a word that is no flag', () => {
-  it('warns that it ignores this word and all that follow', async () => {
-    await using agent = await startFolkmootAgent({ name: 'a', flags: ['now', '-node=b'] });
-    expect(agent.text).toMatch(
-      /^==> 'now' is not a flag\. It and all later arguments are ignored/m,
-    );
-    expect(Object.keys(await agent.view())).toEqual(['a']);
+  it('does not run without the flags behind that word', async () => {
+    await using agent = await launchFolkmootAgent({ flags: ['-rejoin', 'true', '-node=b'] });
+    expect(await agent.exitCode()).toBe(1);
+    expect(agent.text).toContain('Write a boolean as -rejoin=true.');
   });
 });

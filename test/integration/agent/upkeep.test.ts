@@ -54,6 +54,15 @@ function pastErrors(agent: FolkmootAgent): Promise<readonly string[]> {
   });
 }
 
+it.concurrent.each([
+  [true, [expect.stringMatching(/^warn: allow_unencrypted is set beside a key/)]],
+  [false, []],
+])('the doctor judges allow_unencrypted: %s beside a key', async (isAllowed, expected) => {
+  const config = { encrypt_key: Buffer.alloc(32).toString('base64'), allow_unencrypted: isAllowed };
+  await using agent = await startFolkmootAgent({ config });
+  expect(await findings(agent.rpcAddress, 'access')).toEqual(expected);
+});
+
 describe.concurrent('the release', () => {
   it("is in an agent's log, info, doctor and metrics, but not in its tags or Consul's version", async () => {
     await using agent = await startHttpAgent({ name: 'a' });

@@ -53,11 +53,18 @@ describe('flags', () => {
     });
   });
 
-  it('end at the first argument that is not a flag, and the rest is ignored', () => {
-    expect(flags('-replay', 'false', '-node=a')).toEqual({ replayOnJoin: true });
-    expect(flags('--', '-node=a')).toEqual({});
-    expect(parseAgentFlags(['-replay', 'false', '-node=a']).ignored).toEqual(['false', '-node=a']);
-    expect(parseAgentFlags(['-replay']).ignored).toEqual([]);
+  it.each([
+    [['-rejoin', 'true', '-node=a'], '-rejoin', 'Write a boolean as -rejoin=true.'],
+    [
+      ['-encrypt=', 'c2VjcmV0=', '-node=a'],
+      '-encrypt',
+      'put quotes around a value that has spaces.',
+    ],
+    [['-node', 'a', '--', '-replay'], '-node', 'put quotes around a value that has spaces.'],
+    [['agent.json'], 'the first argument', 'write -config-file=….'],
+  ])('refuse the stray word in %j, and show no secret', (args, where, remedy) => {
+    expect(() => parseAgentFlags(args)).toThrow(new RegExp(`^${where}: .*not a flag.*${remedy}$`));
+    expect(() => parseAgentFlags(args)).not.toThrow('c2VjcmV0');
   });
 
   it('keep the order of configuration files and directories', () => {
