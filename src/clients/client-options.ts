@@ -37,6 +37,8 @@ export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
   Partial<Pick<Registry, 'isReady' | 'ready' | 'reachability'>> & {
     /** @internal Prepares a reusable query. Without this method, a client calls `resolve` for each request. */
     prepare?(service: string, options: ResolveOptions): PreparedQuery | undefined;
+    /** @internal Whether the keys of a service go to the holders of their partitions. */
+    isPartitioned?(service: string): boolean;
     /** @internal Is told which instances a client avoids. */
     readonly avoidances?: Pick<Avoidances, 'add'> | undefined;
   };

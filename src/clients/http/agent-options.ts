@@ -17,7 +17,7 @@ export interface ServiceSocketOptions extends ClientOptions {
   readonly rendezvousKey?: string;
   /**
    * Whether a GET, HEAD or OPTIONS request is also sent to a second instance, if the node of the first instance does
-   * not answer pings. With `false`, the agent never sends a request twice. Default `true`.
+   * not answer pings. With `false`, no request is ever executed twice. Default `true`.
    */
   readonly resendReads?: boolean;
 }
