@@ -60,7 +60,7 @@ await record('zookeeper', await ZooKeeperServer.start(), {
       (await Promise.all(paths.map((path) => childrenOf(connection, path)))).flat();
     const paths = await below(await below(await below(['/folkmoot'])));
     const read = async (path) => [path, JSON.parse((await readNode(connection, path)).data)];
-    const znodes = await Promise.all(paths.toSorted().map(read));
+    const znodes = await Promise.all(paths.toSorted((a, b) => a.localeCompare(b)).map(read));
     await client.close();
     return Object.fromEntries(znodes);
   },
