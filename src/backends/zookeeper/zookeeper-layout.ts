@@ -92,7 +92,10 @@ function fromCurator(value: unknown, version: number): Entry | undefined {
   // Spring stores its metadata in the payload. Drop the class name that Spring's JSON library (Jackson) adds.
   const all = objectOf(payload);
   const { '@class': _class, ...meta } = objectOf(all['metadata'] ?? all);
-  const mode = enabled === false ? 'maintenance' : 'serving';
+  // Spring's clients skip an instance with any status but UP, such as OUT_OF_SERVICE. A blank one counts as UP.
+  const status = meta['instance_status'];
+  const isOut = typeof status === 'string' && !/^(?:up|\s*)$/i.test(status);
+  const mode = enabled === false || isOut ? 'maintenance' : 'serving';
   const record = { service: name, id, address, port: port ?? sslPort, mode };
   return fromStored({ ...record, meta: Object.fromEntries(metaOf(meta)) }, version);
 }
