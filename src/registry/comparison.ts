@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { nameKey } from '../model/services/service.ts';
 import type { ServiceInstance } from './api.ts';
-import { mirrorIdMark, mirrorMark } from './lookup/identity.ts';
+import { mirrorIdMark, mirrorMark, sharedIdMark } from './lookup/identity.ts';
 
 /** The two values of a field: `from` in the first registry, and `to` in the second. */
 export interface FieldDifference {
@@ -138,6 +138,9 @@ function fieldsBetween(a: ServiceInstance, b: ServiceInstance): Difference['fiel
   );
 }
 
+/** The metadata that only tells an instance's identity, and differs between two registries. */
+const identityMarks: ReadonlySet<string> = new Set([mirrorMark, mirrorIdMark, sharedIdMark]);
+
 /** The fields by which instances are matched, that each registry sets itself, or that affect no look-up. */
 type NotCompared =
   | 'service'
@@ -166,7 +169,7 @@ function comparedFields(
   const { mode, status, tags, meta, weight, zone } = instance;
   const warningWeight = instance.warningWeight === weight ? undefined : instance.warningWeight;
   const taggedAddresses = { ...instance.taggedAddresses };
-  const texts = Object.entries(meta).filter(([key]) => key !== mirrorMark && key !== mirrorIdMark);
+  const texts = Object.entries(meta).filter(([key]) => !identityMarks.has(key));
   return {
     mode,
     status,
