@@ -30,7 +30,7 @@ it('an encoded id passes a URL router unchanged, and decodes to the original', (
   );
 });
 
-it('the ids of released versions are not changed by the encoding', () => {
+it('the encoding does not change usual ids', () => {
   expect(idOf('web-1.example', 'w/1 ü:80')).toBe('web-1.example/w/1 ü:80');
   expect(checkId('a/b', 'GET /up')).toBe('a/b/check/GET /up');
 });

@@ -97,7 +97,7 @@ it.each<[Variables, string[]]>([
   },
 );
 
-it('the parser of server URLs gives another cluster only the variables that 0.5.0 gave it', async () => {
+it('the parser of server URLs gives another cluster the token, but no login, and verifies its certificate', async () => {
   const environment = {
     CONSUL_HTTP_ADDR: 'a:1',
     CONSUL_HTTP_AUTH: 'user:secret',
@@ -112,7 +112,7 @@ it('the parser of server URLs gives another cluster only the variables that 0.5.
   expect(await settingsOf('b:1')).toEqual(['token', undefined, { skipVerify: false }]);
 });
 
-it('the parser of server URLs only warns of an unreadable file in a variable that 0.5.0 ignored', async () => {
+it('the parser of server URLs only warns of an unreadable token file or client key in a variable', async () => {
   const { warnings, logger } = keptWarnings();
   const environment = {
     CONSUL_HTTP_TOKEN_FILE: '/nowhere',
