@@ -182,7 +182,8 @@ describeRegistry({
       };
       const begin = (command: string) =>
         new RunningSubcommand([command, '-from', there, '-to', copies], environment);
-      const log = await a.register({ service: 'copied', port: 1, tags: ['v2'] });
+      const checks = [{ name: 'ready', ttlMs: 600_000, initialStatus: 'passing' }] as const;
+      const log = await a.register({ service: 'copied', port: 1, tags: ['v2'], checks });
       // Once another registry sees it, the server has it.
       await b.waitFor('copied');
       const missing = await begin('compare').end();
@@ -195,6 +196,10 @@ describeRegistry({
       await waitFor(() => mirror.out.includes('Copies: 1'));
       const same = await begin('compare').end();
       expect(same, same.out + mirror.out + mirror.err).toMatchObject({ exitCode: 0, err: '' });
+      // The owner logs the status of a check, so the mirror says nothing about it.
+      await using reader = await connect({ prefix: 'folkmoot/copies/', services: ['copied'] });
+      await log.report('ready', 'critical');
+      await waitFor(() => reader.resolve('copied', { healthy: false })[0]?.status === 'critical');
       mirror.interrupt();
       expect(await mirror.end()).toMatchObject({ exitCode: 0, err: '' });
       expect(await etcd.read('folkmoot/copies/')).toEqual({});

@@ -76,9 +76,10 @@ async function closeAll(sides: readonly Side[]): Promise<void> {
 function loggerOf({ err }: CommandContext, name: string): NodeLogger {
   const none = (): void => undefined;
   const say = (fields: object, text: string): void => {
-    const { reason, err: error } = fields as { readonly reason?: unknown; readonly err?: unknown };
+    const { reason, err: error, id, key = id } = fields as Readonly<Record<string, unknown>>;
     const why = FolkmootError.is(error) ? error.message : reason;
-    err(printable(`${name}: ${text}${typeof why === 'string' ? `: ${why}` : ''}`) + '\n');
+    const parts = [name, text, key, why].filter((part) => typeof part === 'string');
+    err(`${printable(parts.join(': '))}\n`);
   };
   return { debug: none, info: none, warn: say, error: say };
 }

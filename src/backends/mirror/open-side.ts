@@ -38,6 +38,14 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
     throw urlError(text, `is not the URL of a registry: give ${known.join(' or ')}.`);
   }
   const connect = await kind.prepare(new ServerUrl(text, kind, environment, logger));
-  const options = { logger, ...(services !== undefined && { services }) };
+  const options = { logger: withoutVerdicts(logger), ...(services !== undefined && { services }) };
   return serverSide((more) => connect({ ...options, ...more }), services, kind);
+}
+
+/** The checks of a copy only repeat those of its original, whose owner logs their status. */
+function withoutVerdicts(logger: NodeLogger): NodeLogger {
+  const at = (level: keyof NodeLogger) => (fields: object, text: string) => {
+    if (!('check' in fields)) logger[level](fields, text);
+  };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }
