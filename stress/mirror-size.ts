@@ -1,6 +1,7 @@
 /**
- * Mirrors copy a large cluster to a real server, while its instances change. The active mirror is killed, and its
- * successor is stopped. At last, the server loses its data. A reader of the server counts each copy that goes missing or stops passing.
+ * Mirrors copy a large cluster to a real server, while its instances change. In each round, the active mirror is killed,
+ * and its successor is stopped. At last, the server loses its data. A reader of the server counts each copy that goes
+ * missing or stops passing, and measures how long instances stay offered that fail during and after a takeover.
  */
 
 import { loadavg } from 'node:os';
@@ -31,12 +32,14 @@ const script = fileURLToPath(new URL('../dist/agent/main.js', import.meta.url));
 const instancesPerNode = 1_000;
 const services = 100;
 const changeMs = 100;
+/** How many instances fail at once. They are spread over the order in which a successor writes. */
+const failures = 10;
 const deadlineMs = 180_000;
 
 export default stressScenario({
   about: 'mirrors copy a large cluster to etcd, zookeeper or consul, and take over from each other',
-  options: { to: 'etcd', instances: 10_000, ttl: 15, seconds: 30 },
-  async run({ to, instances, ttl, seconds }) {
+  options: { to: 'etcd', instances: 10_000, ttl: 15, seconds: 30, rounds: 1 },
+  async run({ to, instances, ttl, seconds, rounds }) {
     const startServer = servers[to];
     if (startServer === undefined) throw new Error(`--to: give ${Object.keys(servers).join(', ')}`);
     const crew = new Crew();
@@ -61,43 +64,36 @@ export default stressScenario({
         return mirror;
       };
       const allOf = (mirror: Child) =>
-        waitFor(() => copies.countOf(mirror) === instances, { deadlineMs });
+        waitFor(() => copies.countOf(mirror) === instances - copies.failed.size, { deadlineMs });
       const othersGone = () => waitFor(() => copies.size === instances, { deadlineMs });
-      const rows: (readonly (string | number)[])[] = [];
-      const measure = async (phase: string, mirror: Child, play: () => Promise<unknown>) => {
-        const pids = [mirror.process.pid, agent.pid, server.pid()].map(Number);
-        const [startedAt, before] = [performance.now(), pids.map((pid) => cpuMs(pid))];
-        copies.lagMs = 0;
-        await play();
-        const tookMs = performance.now() - startedAt;
-        const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
-        const times = [tookMs, ...used, copies.lagMs].map((ms) => (ms / 1_000).toFixed(1));
-        rows.push([phase, ...times, copies.gaps, (loadavg()[0] ?? 0).toFixed(1)]);
-        console.log(rows.at(-1)?.join(' | '));
-      };
+      const { rows, measure } = phaseTable(copies, () => [agent.pid, server.pid()]);
 
       const first = startMirror();
       await measure('to the last copy', first, () => allOf(first));
       await measure('steady', first, () => pause(seconds * 1_000));
-      const second = await startStandby();
-      await measure('takeover after a kill', second, () => first.kill().then(() => allOf(second)));
-      // Consul keeps the copies of a dead mirror as critical ones, which do not count.
-      await othersGone();
-      const third = await startStandby();
-      second.signal('SIGINT');
-      await measure('takeover after a stop', third, () => allOf(third));
-      await second.ended;
-      await othersGone();
+      let active = first;
+      for (let round = 0; round < 2 * rounds; round += 1) {
+        const [old, next]: [Child, Child] = [active, await startStandby()];
+        const isKill = round % 2 === 0;
+        // A kill should meet the renewals at any moment.
+        await pause(Math.random() * (ttl / 3) * 1_000);
+        old.signal(isKill ? 'SIGKILL' : 'SIGINT');
+        const phase = `takeover after a ${isKill ? 'kill' : 'stop'}`;
+        await measure(phase, next, () => offeredMs(registrations, copies, () => allOf(next)));
+        await measure('instances fail after it', next, () => offeredMs(registrations, copies));
+        await old.ended;
+        // Consul keeps the expired copies of a dead mirror as critical ones, which do not count.
+        await othersGone();
+        active = next;
+      }
       const { gaps } = copies;
       await server.wipe();
-      await waitFor(() => copies.countOf(third) < instances, { deadlineMs });
-      await measure('after the server has lost all data', third, () => allOf(third));
-      third.signal('SIGINT');
-      await waitFor(() => third.hasEnded && copies.size === 0, { deadlineMs });
+      await waitFor(() => copies.countOf(active) < instances, { deadlineMs });
+      await measure('after the server has lost all data', active, () => allOf(active));
+      active.signal('SIGINT');
+      await waitFor(() => active.hasEnded && copies.size === 0, { deadlineMs });
 
-      const cpu = ['mirror', 'agent', to].map((name) => `CPU s of ${name}`);
-      const head = ['phase', 'seconds', ...cpu, 'longest lag, s', 'gaps so far', 'load'];
-      return { ok: gaps === 0, ran: instances, lines: tableLines(head, rows) };
+      return { ok: gaps === 0, ran: instances, lines: tableLines(headOf(to), rows) };
     } finally {
       for (const { lines } of mirrors) {
         const warnings = lines.filter((line) => !line.startsWith('Mirror '));
@@ -107,6 +103,30 @@ export default stressScenario({
     }
   },
 });
+
+/** Measures phases, one row each. `othersOf` gives the process ids of the agent and the server. */
+function phaseTable(copies: Copies, othersOf: () => readonly (number | undefined)[]) {
+  const rows: (readonly (string | number)[])[] = [];
+  const measure = async (phase: string, mirror: Child, play: () => Promise<unknown>) => {
+    const pids = [mirror.process.pid, ...othersOf()].map(Number);
+    const [startedAt, before] = [performance.now(), pids.map((pid) => cpuMs(pid))];
+    copies.lagMs = 0;
+    const offered = await play();
+    const tookMs = performance.now() - startedAt;
+    const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
+    const times = [tookMs, ...used, copies.lagMs].map((ms) => (ms / 1_000).toFixed(1));
+    const shown = typeof offered === 'number' ? (offered / 1_000).toFixed(1) : '';
+    rows.push([phase, ...times, shown, copies.gaps, (loadavg()[0] ?? 0).toFixed(1)]);
+    console.log(rows.at(-1)?.join(' | '));
+  };
+  return { rows, measure };
+}
+
+function headOf(server: string): readonly string[] {
+  const cpu = ['mirror', 'agent', server].map((name) => `CPU s of ${name}`);
+  const delays = ['longest lag, s', 'failed but offered, s'];
+  return ['phase', 'seconds', ...cpu, ...delays, 'gaps so far', 'load'];
+}
 
 interface Server {
   readonly url: string;
@@ -193,6 +213,28 @@ async function countInstances(client: {
   return listed.reduce((sum, { instances }) => sum + instances, 0);
 }
 
+/** Lets instances fail, runs `meanwhile`, and heals them. Returns how long the last one stayed offered. */
+async function offeredMs(
+  registrations: readonly Registration[],
+  copies: Copies,
+  meanwhile?: () => Promise<unknown>,
+): Promise<number> {
+  const step = Math.ceil(registrations.length / failures);
+  const failing = registrations.filter((_, index) => (index + 1) % step === 0);
+  const report = (status: 'passing' | 'critical') =>
+    Promise.all(failing.map((one) => one.report('ready', status)));
+  const failedAt = performance.now();
+  for (const { instance } of failing) copies.failed.add(instance?.port ?? 0);
+  await report('critical');
+  await waitFor(() => copies.failedOffered === 0, { deadlineMs });
+  const tookMs = performance.now() - failedAt;
+  await meanwhile?.();
+  await report('passing');
+  await waitFor(() => copies.failedOffered === failing.length, { deadlineMs });
+  copies.failed.clear();
+  return tookMs;
+}
+
 /** Each change carries its time, from which the reader learns the lag. */
 function changeSteadily(registrations: readonly Registration[]): AsyncDisposable {
   let count = 0;
@@ -211,6 +253,8 @@ class Copies {
   gaps = 0;
   /** The longest time that a change took to reach the reader. */
   lagMs = 0;
+  /** The ports of the instances that have failed on purpose. */
+  readonly failed = new Set<number>();
   readonly #byPort = new Map<number, number>();
   readonly #byMirror = new Map<string, number>();
   readonly #changedAt = new Map<number, number>();
@@ -221,6 +265,10 @@ class Copies {
       for (const { now } of changes) this.#count(now, 1);
       for (const { before } of changes) this.#count(before, -1);
     });
+  }
+
+  get failedOffered(): number {
+    return [...this.failed].filter((port) => this.#byPort.get(port) !== 0).length;
   }
 
   countOf({ lines }: Child): number {
@@ -236,7 +284,7 @@ class Copies {
     this.size += step;
     if (!copy.isStale) this.#byMirror.set(mirror, (this.#byMirror.get(mirror) ?? 0) + step);
     this.#byPort.set(port, (this.#byPort.get(port) ?? 0) + step);
-    if (this.#byPort.get(port) === 0) this.gaps += 1;
+    if (this.#byPort.get(port) === 0 && !this.failed.has(port)) this.gaps += 1;
     const at = Number(meta['at'] ?? 0);
     if (at <= (this.#changedAt.get(port) ?? 0)) return;
     this.#changedAt.set(port, at);

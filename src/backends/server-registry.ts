@@ -9,6 +9,7 @@ import { CheckRuns } from '../registry/own-services/check-runs.ts';
 import { systemClock } from '../registry/clock.ts';
 import { Registrations } from '../registry/own-services/registrations.ts';
 import { serviceParser } from '../registry/options/service-parser.ts';
+import type { RegistryParts } from '../registry/registry-parts.ts';
 import { ServiceRegistry } from '../registry/service-registry.ts';
 import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
@@ -16,6 +17,7 @@ import { withoutDeadline } from '../system/requests/deadline.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './session/server-connection.ts';
 import type { ServerTools } from './session/server-connection.ts';
+import type { Upkeep } from './session/upkeep.ts';
 import type { ResolvedServerOptions } from './settings/server-options.ts';
 import { serverSource } from './entries/server-source.ts';
 
@@ -30,6 +32,25 @@ const systemTools: ServerTools = {
  * does not use gossip. The option `near` thus gives a random order.
  */
 const nowhere: CoordinateView = new Map();
+
+/** Adds what only a mirror needs. */
+export class ServerRegistry extends ServiceRegistry {
+  readonly #connection: ServerConnection;
+
+  constructor(connection: ServerConnection, parts: RegistryParts) {
+    super(parts);
+    this.#connection = connection;
+  }
+
+  setUpkeep(upkeep: Upkeep): void {
+    this.#connection.upkeep = upkeep;
+  }
+
+  /** Deletes the entry of another process. */
+  removeEntry(node: string, id: string): Promise<void> {
+    return this.#connection.removeEntry(node, id);
+  }
+}
 
 /**
  * Connects, and resolves after the first complete read of the services.
@@ -62,7 +83,7 @@ export async function openServerRegistry(
     pause: (ms, signal) => abortable(pause(ms, signal), signal),
   });
   const runs = new CheckRuns((id, check) => registrations.checkFunction(id, check));
-  return new ServiceRegistry({
+  return new ServerRegistry(connection, {
     ...serviceParser({ zone, limits, nodeAddress }),
     options: registry,
     clock,

@@ -2,14 +2,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import type { ServiceInput } from '../../registry/api.ts';
+import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/services/service.ts';
 import { endpointKey } from '../../registry/comparison.ts';
 import { reasonOf } from '../../model/checks/check-result.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
 /** The default for {@link CopyTarget.writesMax}. */
-const writesMax = 16;
+export const writesMax = 16;
 
 /** The interval for reporting unchanged check results again, so that the copied TTL checks never expire. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
@@ -58,23 +58,23 @@ export class Copier {
    * Writes the `wanted` service copies to the target registry, and removes this mirror's other copies. Resolves when
    * each write has been tried. The next call retries failed writes.
    *
-   * `orphans` holds the ids of old copies from dead mirror processes, keyed by endpoint. A new copy replaces the old
-   * copy at the same endpoint. New copies are written in the order of `wanted`.
+   * `orphans` are the copies of dead mirrors. A new copy may take the room of the one at its endpoint.
+   * New copies are written in the order of `wanted`.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
-    orphans: ReadonlyMap<string, string> = new Map(),
+    orphans: readonly ServiceInstance[] = [],
   ): Promise<void> {
-    this.#orphans = orphans;
+    this.#orphans = new Map(orphans.map((copy) => [endpointKey(copy), copy.id]));
     this.#wanted = wanted;
     return this.#round();
   }
 
-  async drop(ids: ReadonlySet<string>): Promise<void> {
-    const registered = [...this.#registered].filter(
-      ([id, { pending }]) => !ids.has(id) && pending !== null,
-    );
-    return this.keep(new Map(registered.map(([id, { input }]) => [id, input])));
+  /** Returns those of the `wanted` copies that the target registry already has from this mirror. */
+  existing(wanted: ReadonlyMap<string, ServiceInput>): ReadonlyMap<string, ServiceInput> {
+    const exists = (id: string): boolean =>
+      this.#registered.has(id) && this.#registered.get(id)?.pending !== null;
+    return new Map([...wanted].filter(([id]) => exists(id)));
   }
 
   /** Resolves after a round that begins now or later. Under steady changes, there is no last round to wait for. */

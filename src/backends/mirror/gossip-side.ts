@@ -35,6 +35,7 @@ export async function gossipSide(
   return {
     snapshot$: retainMissing(withLosses(answer$, agentLosses(client)), graceMs),
     offers: async (_name, ttlMs) => new AgentOffers(await connect(), ttlMs),
+    remove: async ({ id }) => void (await client.ask('folkmoot-deregister', { id })),
     [Symbol.asyncDispose]: () => client.close(),
   };
 }

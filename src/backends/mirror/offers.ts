@@ -19,8 +19,6 @@ export interface CopyTarget extends AsyncDisposable {
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
   /** How many copies may be written at once, if the target takes more than usual. */
   readonly writesMax?: number | undefined;
-  /** How long a successor may take to replace all copies, if that is not their TTL. */
-  readonly takeoverMs?: number;
   /** Stops restoring the copies that vanish from the target, because the next mirror removes them on purpose. */
-  beginHandOver?(): void;
+  beginHandOver(): void;
 }

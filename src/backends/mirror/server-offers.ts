@@ -7,7 +7,8 @@
 import { FolkmootError } from '../../model/error.ts';
 import { highestNodeLimits } from '../../model/messages/highest-limits.ts';
 import { timerDelay } from '../../utils/timer.ts';
-import type { Registry, ServiceInput } from '../../registry/api.ts';
+import type { ServiceInput } from '../../registry/api.ts';
+import type { ServerRegistry } from '../server-registry.ts';
 import type { CopyTarget, OfferedCopy } from './offers.ts';
 
 /** The pause after a failed connection. Without it, each further copy would wait for a timeout of its own. */
@@ -20,18 +21,22 @@ export interface ServerOffersOptions {
   readonly name: string;
   /** The TTL of the first registry. */
   readonly ttlMs: number;
+  /** The interval between renewals, if there are few enough copies. */
+  readonly renewMs: number;
+  /** The least that each copy adds to that interval. A third of the TTL stays the longest. */
+  readonly renewMsEach: number;
   readonly copiesMax: number;
   readonly writesMax?: number | undefined;
   /** Opens a registry that removes the services of a dead process automatically. */
   connect(
     this: void,
     options: { readonly name: string; readonly ttlMs: number },
-  ): Promise<Registry>;
+  ): Promise<ServerRegistry>;
   now(this: void): number;
 }
 
 interface Shard {
-  readonly registry: Promise<Registry>;
+  readonly registry: Promise<ServerRegistry>;
   /** The number of its copies, including those that are being registered. */
   size: number;
   failedAt?: number;
@@ -42,6 +47,7 @@ export class ServerOffers implements CopyTarget {
   readonly #shards: Shard[] = [];
   /** It is made once, because each round of copying can try thousands of copies that do not fit. */
   readonly #full: FolkmootError;
+  #isHandingOver = false;
 
   private constructor(options: ServerOffersOptions) {
     const max = options.copiesMax;
@@ -62,13 +68,12 @@ export class ServerOffers implements CopyTarget {
     return this.#options.writesMax;
   }
 
-  get takeoverMs(): number {
-    return this.#ttlMsOf(this.#shards.length - 1);
+  beginHandOver(): void {
+    this.#isHandingOver = true;
   }
 
   async register(input: ServiceInput): Promise<OfferedCopy> {
-    const copies = this.#shards.reduce((sum, { size }) => sum + size, 0);
-    if (copies >= this.#options.copiesMax) throw this.#full;
+    if (this.#copies >= this.#options.copiesMax) throw this.#full;
     const shard = this.#shardWithRoom();
     shard.size += 1;
     try {
@@ -93,6 +98,10 @@ export class ServerOffers implements CopyTarget {
     await Promise.all(registries.map((registry) => registry.close()));
   }
 
+  get #copies(): number {
+    return this.#shards.reduce((sum, { size }) => sum + size, 0);
+  }
+
   #ttlMsOf(index: number): number {
     return timerDelay(Math.round(this.#options.ttlMs * (1 + index * furtherTtlShare)));
   }
@@ -106,10 +115,18 @@ export class ServerOffers implements CopyTarget {
   }
 
   #connect(index: number): Shard {
-    const { name, connect, now } = this.#options;
+    const { name, connect, now, renewMs, renewMsEach } = this.#options;
     const node = index === 0 ? name : `${name}-${index + 1}`;
+    const open = async (): Promise<ServerRegistry> => {
+      const registry = await connect({ name: node, ttlMs: this.#ttlMsOf(index) });
+      registry.setUpkeep({
+        renewMs: () => Math.max(renewMs, this.#copies * renewMsEach),
+        restores: () => !this.#isHandingOver,
+      });
+      return registry;
+    };
     const shard: Shard = {
-      registry: connect({ name: node, ttlMs: this.#ttlMsOf(index) }),
+      registry: open(),
       size: 0,
     };
     shard.registry.catch(() => {

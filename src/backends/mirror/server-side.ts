@@ -6,7 +6,7 @@ import type { ServerRegistryOptions } from '../settings/server-options.ts';
 import type { Registry } from '../../registry/api.ts';
 import { mirrorService } from '../../registry/comparison.ts';
 import { registryLimitOptions } from '../../registry/options/registry-options.ts';
-import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { ServerRegistry } from '../server-registry.ts';
 import { pacedReads } from './paced-reads.ts';
 import { ServerOffers } from './server-offers.ts';
 import { gatherMs } from './side.ts';
@@ -38,6 +38,9 @@ export interface CopyRules {
 /** Maximum number of one mirror's copies. Each request costs a Consul agent more, the more services it has. */
 const copiesMax = { withSharedLeases: 16_384, withOwnRenewals: 1_536 };
 
+/** Limits a mirror to 200 renewals a second, if each copy needs its own and the TTL allows it. */
+const renewMsEach = 5;
+
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
 /** Connects to a server, such as Consul, for mirroring or comparison. By default, watches all services. */
@@ -46,7 +49,8 @@ export async function serverSide(
   services?: readonly string[],
   { renewsEachCopy = false, writesMax }: CopyRules = {},
 ): Promise<Side> {
-  const registry = (await connect({})) as ServiceRegistry; // `connect` always returns a `ServiceRegistry`.
+  const open = connect as (options: ServerRegistryOptions) => Promise<ServerRegistry>; // Every backend returns one.
+  const registry = await open({});
   const read = (): Snapshot => ({
     instances: (services ?? [...registry.services.keys()]).flatMap((name) => registry.listed(name)),
     outdated: registry.freeze.isFrozen ? registry.freeze.text : '',
@@ -54,20 +58,21 @@ export async function serverSide(
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return {
     snapshot$: pacedReads(change$.pipe(startWith(undefined)), read),
-    offers: (name, ttlMs) => {
-      // Further registries write the copies. They watch just one service, because each watch can cost a connection.
-      // A registry renews as often as the shortest TTL that it reads demands. So it reads no mirrors if that is costly.
-      const watched = renewsEachCopy ? `${mirrorService}-none` : mirrorService;
-      const options = { limits: widest, services: [watched] };
+    offers: (name, ttlMs, renewMs) => {
+      // Further registries write the copies. They watch only a name without instances, because they need to read nothing.
+      const options = { limits: widest, services: [`${mirrorService}-none`] };
       return ServerOffers.open({
         name,
         ttlMs,
+        renewMs,
+        renewMsEach: renewsEachCopy ? renewMsEach : 0,
         copiesMax: renewsEachCopy ? copiesMax.withOwnRenewals : copiesMax.withSharedLeases,
         writesMax,
-        connect: (own) => connect({ ...options, ...own }),
+        connect: (own) => open({ ...options, ...own }),
         now: () => performance.now(),
       });
     },
+    remove: ({ node, id }) => registry.removeEntry(node, id),
     [Symbol.asyncDispose]: () => registry.close(),
   };
 }

@@ -17,9 +17,12 @@ export interface Side extends AsyncDisposable {
   readonly snapshot$: Observable<Snapshot>;
   /**
    * Opens a separate connection for registering services in this registry. `name` must be unique among such
-   * connections. `ttlMs` is how long the services stay registered if this process dies.
+   * connections. `ttlMs` is how long the services stay registered if this process dies. `renewMs` is how often a server
+   * should get their renewal, if that is cheap enough.
    */
-  offers(this: void, name: string, ttlMs: number): Promise<CopyTarget>;
+  offers(this: void, name: string, ttlMs: number, renewMs: number): Promise<CopyTarget>;
+  /** Removes an instance that another process has registered. One that belongs to another agent stays. */
+  remove(this: void, instance: ServiceInstance): Promise<void>;
 }
 
 /** The time window, in milliseconds, within which changes are combined into one snapshot. */

@@ -20,6 +20,7 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from '../settings/server-options.ts';
 import { ServerView } from '../entries/server-view.ts';
+import { usualUpkeep } from './upkeep.ts';
 import { WriteTimeouts } from './write-timeouts.ts';
 
 /** The sources of time and randomness. Tests replace them. */
@@ -32,6 +33,7 @@ export interface ServerTools {
 
 export class ServerConnection {
   readonly view: ServerView;
+  upkeep = usualUpkeep;
   readonly #backend: Backend;
   readonly #options: ResolvedServerOptions;
   readonly #link: ServerLink;
@@ -71,6 +73,7 @@ export class ServerConnection {
       writeTimeouts,
       log,
       random,
+      renewMs: () => this.upkeep.renewMs(),
       now,
       pause,
     });
@@ -81,6 +84,7 @@ export class ServerConnection {
       log,
       node: name,
       epoch,
+      restores: () => this.upkeep.restores(),
       address: () => this.#address,
       outputs: (id) => this.#outputs(id),
       session: () => this.#link.session,
@@ -133,6 +137,13 @@ export class ServerConnection {
       await this.close();
       throw error;
     }
+  }
+
+  /** Deletes the entry of another process, unless it is unknown or the connection is lost. */
+  async removeEntry(node: string, id: string): Promise<void> {
+    const entry = this.view.find(node, id);
+    const { session } = this.#link;
+    if (entry !== undefined && session !== undefined) await this.#backend.remove(entry, session);
   }
 
   /** Closes the connection. The view keeps the last known state. */

@@ -19,6 +19,7 @@ import type { Backend, Sink } from '../backend.ts';
 import { connectionError, isRefusal, RateLimitError } from '../transport/connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from '../entries/server-view.ts';
+import type { Upkeep } from './upkeep.ts';
 import type { WriteTimeouts } from './write-timeouts.ts';
 
 /** Minimum and maximum delay before reconnecting. */
@@ -40,6 +41,7 @@ export interface ServerLinkOptions {
   readonly writeTimeouts: WriteTimeouts;
   readonly log: NodeLogger;
   readonly random: Random;
+  readonly renewMs: Upkeep['renewMs'];
   now(this: void): number;
   /** Resolves after `ms`, or rejects when the signal is aborted. The timer keeps the process alive. */
   pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
@@ -221,8 +223,9 @@ export class ServerLink {
    * The interval depends on the shortest TTL, so that a pause is detected before any entry expires.
    */
   get #paceMs(): number {
-    const { backend, view } = this.#options;
-    return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
+    const { backend, view, renewMs } = this.#options;
+    const wantedMs = Math.min(renewMs(), view.shortestTtlMs / 3);
+    return Math.min(backend.renewMs, Math.max(paceMsMin, wantedMs));
   }
 
   /** Renews the lease periodically. Renewals do not wait for writes, so the lease survives a slow write. */

@@ -19,3 +19,19 @@ export async function pass(clock: FakeClock, ms: number): Promise<void> {
     await new Promise(setImmediate);
   }
 }
+
+/** Returns a registry's `pause` that follows a fake clock. */
+export function pauseOn(clock: FakeClock) {
+  return (ms: number, signal: AbortSignal | undefined): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const onAbort = (): void => {
+        cancel();
+        reject(signal?.reason as Error); // What the registry itself gave.
+      };
+      const cancel = clock.after(ms, () => {
+        signal?.removeEventListener('abort', onAbort);
+        resolve();
+      });
+      signal?.addEventListener('abort', onAbort, { once: true });
+    });
+}

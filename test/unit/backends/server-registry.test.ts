@@ -20,7 +20,7 @@ import { recordOf } from '../../support/fakes/service-record.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { FakeClock } from '../registry/fake-clock.ts';
 import { FakeServer } from './fake-backend.ts';
-import { pass, passUntil } from './pass-time.ts';
+import { pass, passUntil, pauseOn } from './pass-time.ts';
 
 const ttlMs = 15_000;
 
@@ -34,22 +34,10 @@ async function open(server: FakeServer, name = 'a'): Promise<Opened> {
   const clock = new FakeClock();
   const { warnings, logger } = keptWarnings();
   const options = resolveServerOptions({ name, ttlMs, logger });
-  const pause = (ms: number, signal: AbortSignal | undefined): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const onAbort = (): void => {
-        cancel();
-        reject(signal?.reason as Error); // What the registry itself gave.
-      };
-      const cancel = clock.after(ms, () => {
-        signal?.removeEventListener('abort', onAbort);
-        resolve();
-      });
-      signal?.addEventListener('abort', onAbort, { once: true });
-    });
   const registry = await openServerRegistry(server.connect(), options, {
     clock,
     random: () => 0.5,
-    pause,
+    pause: pauseOn(clock),
   });
   return { registry, clock, warnings };
 }

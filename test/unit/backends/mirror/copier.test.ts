@@ -59,7 +59,7 @@ it('a mirror does not bring back a half deregistered copy when it stands by', as
   link.loses = 'request';
   await keep();
   link.loses = undefined;
-  await copier.drop(new Set());
+  await copier.keep(copier.existing(new Map([['copy', copy]])));
   expect([services.size, copier.size]).toEqual([0, 0]);
 });
 

@@ -151,6 +151,21 @@ describe('a mirror', () => {
     expect(right.log.filter((request) => request.startsWith('remove'))).toEqual([]);
   });
 
+  it('deletes the copy of a dead mirror from the server after it has written its own', async () => {
+    await a.register({ service: 'api', port: 1 });
+    await b.register({ service: 'api', id: 'mirror-dead/a/api', port: 1, meta: copied });
+    const orphan = right.entries.get('b/mirror-dead/a/api');
+    assert(orphan !== undefined);
+    await b.registrations.get(orphan.record.id)?.deregister();
+    right.set({ ...orphan, node: 'dead' });
+    await using _ = new Mirror('m', left, right);
+    await waitFor(() => !right.entries.has('dead/mirror-dead/a/api'));
+    expect(right.log.filter((request) => /^\w+ (?:m|dead)\/mirror-/.test(request))).toEqual([
+      'put m/mirror-m/a/api',
+      'remove dead/mirror-dead/a/api',
+    ]);
+  });
+
   it('keeps its copy beside the copy of a dead mirror while no mirror is elected', async () => {
     await a.register({ service: 'api', port: 1 });
     await b.register({ service: 'api', id: 'mirror-dead/a/api', port: 1, meta: copied });

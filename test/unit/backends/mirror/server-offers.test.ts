@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 
 import { ServerOffers } from '../../../../src/backends/mirror/server-offers.ts';
-import type { Registry, ServiceInput } from '../../../../src/registry/api.ts';
+import type { ServerRegistry } from '../../../../src/backends/server-registry.ts';
+import type { ServiceInput } from '../../../../src/registry/api.ts';
 
 /** A target whose registries only count their services. */
 async function target(copiesMax = 16_384) {
   const world = { now: 0, isDown: false, attempts: 0 };
   const registries: { name: string; ttlMs: number; size: number; isOpen: boolean }[] = [];
-  const connect = async (options: { name: string; ttlMs: number }): Promise<Registry> => {
+  const connect = async (options: { name: string; ttlMs: number }): Promise<ServerRegistry> => {
     world.attempts += 1;
     if (world.isDown) throw new Error('no connection');
     const own = { ...options, size: 0, isOpen: true };
@@ -17,9 +18,11 @@ async function target(copiesMax = 16_384) {
       own.size += 1;
       return { deregister: async () => void (own.size -= 1) };
     };
-    return { register, close: async () => void (own.isOpen = false) } as unknown as Registry;
+    const close = async () => void (own.isOpen = false);
+    return { register, close, setUpkeep: () => undefined } as unknown as ServerRegistry;
   };
-  const options = { name: 'm', ttlMs: 15_000, copiesMax, connect, now: () => world.now };
+  const times = { ttlMs: 15_000, renewMs: 1_667, renewMsEach: 0 };
+  const options = { name: 'm', ...times, copiesMax, connect, now: () => world.now };
   const offers = await ServerOffers.open(options);
   const register = (length: number) =>
     Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
@@ -29,9 +32,7 @@ async function target(copiesMax = 16_384) {
 it('a mirror opens a registry with a longer TTL for each 1,024 copies, and closes all', async () => {
   const { registries, offers, register } = await target();
   await register(1_024);
-  expect(offers.takeoverMs).toBe(15_000);
   await register(1_025);
-  expect(offers.takeoverMs).toBe(30_000);
   await offers[Symbol.asyncDispose]();
   expect(registries).toEqual([
     { name: 'm', ttlMs: 15_000, size: 1_024, isOpen: false },

@@ -4,33 +4,58 @@ import { expect, it } from 'vitest';
 
 import { serverSide } from '../../../../src/backends/mirror/server-side.ts';
 import { servers } from '../../../../src/backends/mirror/servers.ts';
+import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
+import type { Upkeep } from '../../../../src/backends/session/upkeep.ts';
+import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import type { Registry } from '../../../../src/registry/api.ts';
+import { FakeClock } from '../../registry/fake-clock.ts';
 import { FakeServer } from '../fake-backend.ts';
+import { pass, pauseOn } from '../pass-time.ts';
 import { openOn } from './side-by-side.ts';
 
 it.each([
-  { scheme: 'consul', max: 1_536, readsMirrors: false },
-  { scheme: 'etcd', max: 16_384, readsMirrors: true },
-  { scheme: 'zookeeper', max: 16_384, readsMirrors: true },
-])('a mirror holds $max copies in $scheme', async ({ scheme, max, readsMirrors }) => {
-  const watched = new Set<string>();
+  { scheme: 'consul', max: 1_536, renewMs: 7_680 },
+  { scheme: 'etcd', max: 16_384, renewMs: 1_667 },
+  { scheme: 'zookeeper', max: 16_384, renewMs: 1_667 },
+])('a mirror holds $max copies in $scheme', async ({ scheme, max, renewMs }) => {
+  let upkeep: Upkeep | undefined;
   const writer = {
     register: async () => ({}),
+    setUpkeep: (given: Upkeep) => (upkeep ??= given),
     close: async () => undefined,
   } as unknown as Registry;
   await using side = await serverSide(
-    async ({ services }) => {
-      if (services === undefined) return openOn(new FakeServer(), 'reader');
-      for (const service of services) watched.add(service);
-      return writer;
-    },
+    async ({ services }) => (services === undefined ? openOn(new FakeServer(), 'reader') : writer),
     undefined,
     servers[scheme],
   );
-  await using offers = await side.offers('one', 15_000);
-  await Promise.all(Array.from({ length: max }, () => offers.register({ service: 'web' })));
-  await expect(offers.register({ service: 'web' })).rejects.toThrow(`at most ${max} copies`);
+  await using offers = await side.offers('one', 15_000, 1_667);
+  const register = (length: number) =>
+    Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
+  await register(300);
+  expect(upkeep?.renewMs()).toBe(1_667);
+  await register(max - 300);
+  await expect(register(1)).rejects.toThrow(`at most ${max} copies`);
   expect(offers.writesMax).toBe(scheme === 'zookeeper' ? 256 : undefined);
-  // The short TTL of the mirrors' own entries would triple the renewals.
-  expect(watched.has('folkmoot-mirror')).toBe(readsMirrors);
+  expect(upkeep?.renewMs()).toBe(renewMs);
+});
+
+it('a mirror renews its copies at the given pace, and restores lost ones only until it hands them over', async () => {
+  const server = new FakeServer();
+  const clock = new FakeClock();
+  const tools = { clock, random: () => 0, pause: pauseOn(clock) };
+  await using side = await serverSide((more) =>
+    openServerRegistry(server.connect(), resolveServerOptions({ logger: false, ...more }), tools),
+  );
+  await using offers = await side.offers('one', 15_000, 1_000);
+  await offers.register({ service: 'web', port: 80 });
+  // The first interval has begun before the mirror could shorten it.
+  await pass(clock, 5_000);
+  server.delete('one/web');
+  await pass(clock, 1_500);
+  expect(server.entries.has('one/web')).toBe(true);
+  offers.beginHandOver();
+  server.delete('one/web');
+  await pass(clock, 15_000);
+  expect(server.entries.has('one/web')).toBe(false);
 });

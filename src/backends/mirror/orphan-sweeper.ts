@@ -1,0 +1,74 @@
+/** Removes the copies that dead mirrors have left, so that they do not show an outdated health until they expire. */
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import { endpointKey } from '../../registry/comparison.ts';
+import { groupNames } from './candidates.ts';
+import type { MirrorCandidate } from './candidates.ts';
+import { endpointsCopiedBy, mirrorOf, originalsToCopy, orphanedCopies } from './copies.ts';
+import type { Side, Snapshot } from './side.ts';
+
+export interface OrphanSweeperOptions extends Pick<MirrorCandidate, 'name' | 'group'> {
+  readonly remove: Side['remove'];
+  /** How many copies may be removed at once. */
+  readonly removalsMax: number;
+}
+
+export class OrphanSweeper {
+  readonly #options: OrphanSweeperOptions;
+  /** The mirrors that were seen in this group. Only their copies are known to come from this mirror's source. */
+  readonly #peers = new Set<string>();
+  /** The ids of the copies whose removal was tried. One attempt is enough, because a copy also expires. */
+  #tried = new Set<string>();
+  /** The copies to remove, with the most urgent one last. */
+  #due: ServiceInstance[] = [];
+  #running = 0;
+
+  constructor(options: OrphanSweeperOptions) {
+    this.#options = options;
+  }
+
+  /** Call this for each state of the two registries. Only the active mirror removes anything. */
+  review(source: Snapshot | undefined, target: Snapshot, isWorking: boolean): void {
+    const { group, removalsMax } = this.#options;
+    for (const name of groupNames(target.instances, group)) this.#peers.add(name);
+    const isInCharge = isWorking && source !== undefined && target.outdated === '';
+    this.#due = isInCharge ? this.#dueOf(source, target.instances) : [];
+    while (this.#running < removalsMax && this.#due.length > 0) void this.#work(); // Never rejects.
+  }
+
+  /** Starts no further removal. */
+  stop(): void {
+    this.#due = [];
+  }
+
+  #dueOf(source: Snapshot, target: readonly ServiceInstance[]): ServiceInstance[] {
+    const orphans = orphanedCopies(target);
+    this.#tried = new Set(orphans.map(({ id }) => id).filter((id) => this.#tried.has(id)));
+    const untried = orphans.filter(({ id }) => !this.#tried.has(id));
+    if (untried.length === 0) return [];
+    const originals = originalsToCopy(source.instances, target);
+    const written = endpointsCopiedBy(target, this.#options.name);
+    const isMisleading = (copy: ServiceInstance): boolean => {
+      if (source.outdated !== '') return false;
+      const original = originals.get(endpointKey(copy));
+      if (original === undefined) return this.#peers.has(mirrorOf(copy) ?? '');
+      return isHealthy(copy) && !isHealthy(original);
+    };
+    const misleading = new Set(untried.filter(isMisleading));
+    const replaced = untried.filter((one) => !misleading.has(one) && written.has(endpointKey(one)));
+    return [...replaced, ...misleading];
+  }
+
+  async #work(): Promise<void> {
+    this.#running += 1;
+    for (let copy = this.#due.pop(); copy !== undefined; copy = this.#due.pop()) {
+      this.#tried.add(copy.id);
+      await this.#options.remove(copy).catch(() => undefined);
+    }
+    this.#running -= 1;
+  }
+}
+
+function isHealthy({ mode, status }: ServiceInstance): boolean {
+  return mode === 'serving' && status !== 'critical';
+}
