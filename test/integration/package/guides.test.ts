@@ -157,7 +157,12 @@ describe.concurrent('the guide', () => {
 
   it('MOVING offers its service on gossip', async () => {
     const [orders = ''] = blocksOf('MOVING');
-    await using program = paste(orders, { NAME: 'new', BIND: await freeAddress(), CONSUL_URL: '' });
+    await using program = paste(orders, {
+      NAME: 'new',
+      BIND: await freeAddress(),
+      CONSUL_URL: '',
+      ETCD_URL: '',
+    });
     await expectLine(program, 'orders runs on: new');
     await interrupt(program);
   });
