@@ -9,7 +9,14 @@ import { createNode, stopOnSignals } from 'folkmoot';
 const colours = { alive: 'green', suspect: 'yellow', leaving: 'blue', left: 'gray', failed: 'red' };
 
 const [bind = '127.0.0.1:7001', ...seeds] = process.argv.slice(2);
-const node = await createNode({ name: bind, bind, seeds, tags: { pid: `${process.pid}` } });
+const encryptKey = process.env.FOLKMOOT_ENCRYPT_KEY; // Needed unless `bind` is on loopback.
+const node = await createNode({
+  name: bind,
+  bind,
+  seeds,
+  encryptKey,
+  tags: { pid: `${process.pid}` },
+});
 stopOnSignals(node);
 
 node.members$.subscribe((members) => {

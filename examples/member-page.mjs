@@ -18,7 +18,8 @@ function MemberList({ node }) {
 }
 
 const [bind = '127.0.0.1:7001', ...seeds] = process.argv.slice(2);
-const node = await createNode({ name: bind, bind, seeds });
+const encryptKey = process.env.FOLKMOOT_ENCRYPT_KEY; // Needed unless `bind` is on loopback.
+const node = await createNode({ name: bind, bind, seeds, encryptKey });
 stopOnSignals(node);
 
 const server = createServer((_, response) => {

@@ -8,7 +8,8 @@ import { followMember } from 'folkmoot/machines';
 import { createActor, raise, setup } from 'xstate';
 
 const [bind = '127.0.0.1:7001', worker] = process.argv.slice(2);
-const node = await createNode({ name: bind, bind });
+const encryptKey = process.env.FOLKMOOT_ENCRYPT_KEY; // Needed unless `bind` is on loopback.
+const node = await createNode({ name: bind, bind, encryptKey });
 console.log(`${bind} is up`);
 
 if (worker !== undefined) {

@@ -23,6 +23,7 @@ npm run example:log -- producer --join 127.0.0.1:7101
   --seconds <n>      demo, producer: end by itself                default: at an interrupt
   --name <name>      server, producer: unique in the cluster      default log-<pid>, producer-<pid>
   --bind <ip:port>   server, producer: where to gossip            default 127.0.0.1:0, a free port
+                     beyond loopback, set FOLKMOOT_ENCRYPT_KEY
   --join <ip:port>   server, producer: who is there; repeatable   default: begin a cluster
   --http <port>      server: where to serve                       default 0, a free port
   --data <folder>    server: where its files are                  default .cache/log/<name>
@@ -101,7 +102,8 @@ async function runServer(): Promise<void> {
 
 async function runProducer(): Promise<void> {
   const { name = `producer-${process.pid}`, bind, join } = values;
-  await using node = await createNode({ name, bind, seeds: join, profile: 'local' });
+  const encryptKey = process.env['FOLKMOOT_ENCRYPT_KEY'];
+  await using node = await createNode({ name, bind, seeds: join, encryptKey, profile: 'local' });
   await using registry = await openRegistry(node);
   const stop = new AbortController();
   void ended(numberOf('seconds') * 1_000).then(() => stop.abort());

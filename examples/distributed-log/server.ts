@@ -41,7 +41,8 @@ const handOverMs = 5_000;
 /** Resolves when others can find the server. */
 export async function startServer(options: LogServerOptions): Promise<LogServer> {
   const { name, directory, bind, httpPort, seeds, acks } = options;
-  const node = await createNode({ name, bind, seeds, profile: 'local' });
+  const encryptKey = process.env['FOLKMOOT_ENCRYPT_KEY'];
+  const node = await createNode({ name, bind, seeds, encryptKey, profile: 'local' });
   // A node that has failed never comes back, so let the supervisor restart the process.
   void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
   const registry = await openRegistry(node);

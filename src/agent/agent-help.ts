@@ -15,7 +15,7 @@ Flags:
 ${agentFlagsHelp()}
 Examples:
   folkmoot agent -node=web-1 -bind=10.0.0.5 -tag role=web -join=10.0.0.1
-      a member of the cluster of 10.0.0.1
+      a member of the cluster of 10.0.0.1, whose key is in FOLKMOOT_ENCRYPT_KEY
   folkmoot agent -config-dir=/etc/folkmoot -event-handler=member-failed=/usr/local/bin/page
       configured by files, which may be those of a Serf agent; runs a script when a member fails
 `;
