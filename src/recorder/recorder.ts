@@ -144,6 +144,7 @@ export class Recorder {
       use: (key) => replied(keyring.use(key)),
       remove: (key) => replied(keyring.remove(key)),
       list: () => replied(list()),
+      wasStartedWith: (fingerprint) => replied(keyring.wasStartedWith(fingerprint)),
     };
   }
 }

@@ -25,7 +25,7 @@ export interface RecordingStart {
 }
 
 /** The keyring's answer to one call. */
-export type KeyringReply = string | readonly string[] | undefined;
+export type KeyringReply = string | readonly string[] | boolean | undefined;
 
 /** One input to the engine, and the results of that input. */
 export interface RecordedStep {

@@ -184,6 +184,11 @@ class RecordedKeyring implements KeyringAccess {
     return Array.isArray(reply) ? reply : [];
   }
 
+  wasStartedWith(): boolean | undefined {
+    const reply = this.#replies.shift();
+    return typeof reply === 'boolean' ? reply : undefined;
+  }
+
   #next(): string | undefined {
     const reply = this.#replies.shift();
     return typeof reply === 'string' ? reply : undefined;

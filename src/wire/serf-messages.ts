@@ -27,7 +27,7 @@ import {
   uint32,
   uint64,
 } from './shape.ts';
-import { goMessage, goStruct, named } from './struct.ts';
+import { extension, goMessage, goStruct, named } from './struct.ts';
 
 const time = named('LTime', uint64);
 const name = named('Name', text);
@@ -108,6 +108,7 @@ export const keyResponse = goMessage<KeyResponse>('key-response', {
   message: named('Message', text),
   keys: named('Keys', goList(text)),
   primaryKey: named('PrimaryKey', text),
+  wasStartedWith: extension('StartedWith', bool),
 });
 
 const udpAddress = goStruct({

@@ -39,8 +39,8 @@ function byGo(agent: GoAgent): Rotation {
 function byFolkmoot({ keys }: FolkmootNode): Rotation {
   return {
     install: (key) => untilDone(() => keys.install(key)),
-    use: (key) => untilDone(() => keys.use(key)),
-    remove: (key) => untilDone(() => keys.remove(key)),
+    use: (key) => untilDone(() => keys.use(key, { configured: true })),
+    remove: (key) => untilDone(() => keys.remove(key, { configured: true })),
   };
 }
 

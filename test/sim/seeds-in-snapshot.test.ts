@@ -32,8 +32,8 @@ it.each([
     const cluster = await start(seeds);
     await cluster.call('seed', async (_, { keys }) => {
       await keys.install(newKey);
-      await keys.use(newKey);
-      await keys.remove(oldKey);
+      await keys.use(newKey, { configured: true });
+      await keys.remove(oldKey, { configured: true });
     });
     cluster.restart('off');
     await cluster.run(30_000);

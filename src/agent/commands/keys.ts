@@ -2,12 +2,13 @@
 
 import { Option } from 'commander';
 
+import { refusalOfKeyChange } from '../../model/members/key-guard.ts';
+import type { KeyChange, Remedies } from '../../model/members/key-guard.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
 import { booleanOption } from './flags.ts';
 import { sorted } from './go-json.ts';
-import { dangerOfRemove, dangerOfUse } from './keys-dangers.ts';
 import { listKeys, outcomeOf } from './keys-outcome.ts';
 import type { KeysOutcome } from './keys-outcome.ts';
 import { printable } from './printable.ts';
@@ -21,16 +22,18 @@ interface KeysFlags {
   readonly use?: string;
   readonly remove?: string;
   readonly list: boolean;
+  readonly configured: boolean;
+  readonly force: boolean;
 }
 
 export const keysSubcommand: SubcommandSpec<KeysFlags> = {
   name: 'keys',
   summary: 'List, install, change or remove the encryption keys of all members.',
   usage: '[flags]',
-  failure: 'the operation failed on any member',
+  failure: 'the operation was refused, or a member failed or did not answer',
   details:
-    'Give exactly one of the four flags. To rotate keys: -install the new key, -use it, then -remove the ' +
-    'old key. -use and -remove first list the keys, and change nothing if they find a member that would be locked out.',
+    'Give one of -install, -use, -remove and -list. To rotate keys: -install the new key, -use it, then -remove the ' +
+    'old key. -use and -remove change nothing if a member would be locked out, or would undo the change at its next start.',
   examples: [
     ['folkmoot keys -list', 'list each key, and how many members have it'],
     ['folkmoot keys -install "$KEY"', 'let all members decrypt with this key'],
@@ -41,6 +44,8 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
     new Option('--use <key>', 'encrypt with this key; install it first'),
     new Option('--remove <key>', 'remove a key that is not in use'),
     booleanOption('--list', 'list the keys, and how many members have each'),
+    booleanOption('--configured', "state that the members' configurations are already changed"),
+    booleanOption('--force', 'check nothing, even if that locks a member out'),
   ],
   isRemote: true,
   run: async (context, { flags }) => {
@@ -63,14 +68,15 @@ interface Operation {
   readonly begun: string;
   readonly done: string;
   readonly failed: string;
-  /** Says, from the list of all keys, why the operation must not run. */
-  readonly danger?: (listed: KeysOutcome) => string | undefined;
+  /** The change to check against the list of all keys, before the operation runs. */
+  readonly guarded?: KeyChange | undefined;
   readonly ask: (client: RpcClient, context: CommandContext) => Promise<KeysOutcome>;
   /** The advice if members do not answer. Default: to try again. */
   readonly afterSilence?: string;
 }
 
-function operations({ install = '', use = '', remove = '', list }: KeysFlags): Operation[] {
+function operations(flags: KeysFlags): Operation[] {
+  const { install = '', use = '', remove = '', list } = flags;
   const chosen: Operation[] = [];
   if (install !== '') {
     chosen.push({
@@ -85,7 +91,7 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Changing primary key on all members...',
       done: 'Successfully changed primary key!',
       failed: 'Error changing primary key',
-      danger: (listed) => dangerOfUse(use, listed),
+      guarded: guardedChange('use', use, flags),
       ask: (client) => outcomeOf(client.useKey(use)),
       afterSilence: wayBack,
     });
@@ -95,7 +101,7 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
       begun: 'Removing key on all members...',
       done: 'Successfully removed key!',
       failed: 'Error removing key',
-      danger: (listed) => dangerOfRemove(remove, listed),
+      guarded: guardedChange('remove', remove, flags),
       ask: (client) => outcomeOf(client.removeKey(remove)),
     });
   }
@@ -108,6 +114,16 @@ function operations({ install = '', use = '', remove = '', list }: KeysFlags): O
     });
   }
   return chosen;
+}
+
+function guardedChange(
+  operation: KeyChange['operation'],
+  given: string,
+  { configured, force }: KeysFlags,
+): KeyChange | undefined {
+  // The agent also accepts a key with line breaks, such as the one at the end of a file.
+  const key = Buffer.from(given, 'base64').toString('base64');
+  return force ? undefined : { operation, key, isConfigured: configured };
 }
 
 async function run(
@@ -128,12 +144,23 @@ async function run(
 async function attempt(
   context: CommandContext,
   client: RpcClient,
-  { danger, ask }: Operation,
+  { guarded, ask }: Operation,
 ): Promise<KeysOutcome | string> {
   using _ = showProgress(context, 'waiting for all members');
-  const reason = danger?.(await listKeys(context, client));
-  return reason ?? (await ask(client, context));
+  if (guarded !== undefined) {
+    const listed = await listKeys(context, client, { key: guarded.key });
+    const refusal = refusalOfKeyChange(guarded, listed, remediesOfGuard);
+    if (refusal !== undefined) return refusal.map((line) => printable(line)).join('\n');
+  }
+  return await ask(client, context);
 }
+
+const remediesOfGuard: Remedies = {
+  install: 'folkmoot keys -install KEY',
+  use: 'folkmoot keys -use KEY',
+  force: '-force',
+  configured: '-configured',
+};
 
 function showSuccess(context: CommandContext, { done }: Operation, outcome: KeysOutcome): void {
   context.out(`==> ${done}\n`);

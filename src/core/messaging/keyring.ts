@@ -19,6 +19,8 @@ export interface KeyringAccess {
   remove(key: Uint8Array): string | undefined;
   /** Returns the installed keys in base64, with the primary key first. */
   list(): readonly string[];
+  /** Whether the node was started with the key that has this SHA-256 hash. `undefined` if the node stores its keys. */
+  wasStartedWith(fingerprint: Uint8Array): boolean | undefined;
 }
 
 /** What a request does with the keyrings of a cluster. */
@@ -40,6 +42,11 @@ export interface KeyReport {
    */
   readonly keys: ReadonlyMap<string, number>;
   readonly primaryKeys: ReadonlyMap<string, number>;
+  /**
+   * Only in a list that was asked about a `key`: whether each member was started with that key. It leaves out the
+   * members that have a keyring file, and those that do not tell, such as Serf agents.
+   */
+  readonly startedWith?: ReadonlyMap<string, boolean>;
   /** Live members that did not answer. */
   readonly silent: readonly string[];
   /** The members whose key list was truncated to fit the response. The key counts might then be too low. */

@@ -49,6 +49,7 @@ class Gathered {
   readonly #messages = new Map<string, string>();
   readonly #keys = new Map<string, number>();
   readonly #primaryKeys = new Map<string, number>();
+  readonly #startedWith = new Map<string, boolean>();
   readonly #truncated: string[] = [];
   #errors = 0;
 
@@ -59,12 +60,13 @@ class Gathered {
       this.#messages.set(from, 'sent an answer that cannot be read');
       return;
     }
-    const { result, message, keys, primaryKey } = decoded.value;
+    const { result, message, keys, primaryKey, wasStartedWith } = decoded.value;
     if (message !== '') this.#messages.set(from, message);
     if (!result) this.#errors += 1;
     else if (message !== '') this.#truncated.push(from);
     for (const key of keys ?? []) count(this.#keys, key);
     if (primaryKey !== '') count(this.#primaryKeys, primaryKey);
+    if (wasStartedWith !== undefined) this.#startedWith.set(from, wasStartedWith);
   }
 
   report(operation: KeyOperation, summary: QueryOutcome): KeyReport {
@@ -78,6 +80,7 @@ class Gathered {
       messages: this.#messages,
       keys: this.#keys,
       primaryKeys: this.#primaryKeys,
+      ...(this.#startedWith.size > 0 && { startedWith: this.#startedWith }),
       silent: summary.expected.filter((name) => !answered.has(name)),
       truncated: this.#truncated,
     };

@@ -108,6 +108,11 @@ export interface KeyResponse {
   readonly message: string;
   readonly keys: readonly string[] | null;
   readonly primaryKey: string;
+  /**
+   * Folkmoot's addition: whether the member was started with the key that the request for a list names. A member with a
+   * keyring file leaves it out.
+   */
+  readonly wasStartedWith?: boolean | undefined;
 }
 
 /** Asks the receiver to forward `message`, a complete Serf message, unchanged to the destination. */

@@ -158,7 +158,11 @@ class SharedStage implements Stage {
   async rotateKey(): Promise<void> {
     const [old, key] = [this.#key, newKey()];
     const { keys } = this.#other;
-    for (const step of [() => keys.install(key), () => keys.use(key), () => keys.remove(old)]) {
+    for (const step of [
+      () => keys.install(key),
+      () => keys.use(key, { configured: true }),
+      () => keys.remove(old, { configured: true }),
+    ]) {
       // During a takeover nobody answers.
       await waitFor(async () => (await step()).nodes === 2, {
         describe: `both members take ${String(step)}`,

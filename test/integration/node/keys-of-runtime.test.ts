@@ -8,6 +8,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished 
 import type { KeyOperation } from '../../../src/core/messaging/keyring.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
+import { fingerprintOf } from '../../../src/workers/storage/keyring-access.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
@@ -68,6 +69,10 @@ describe('the keys of a node in a worker thread', () => {
         [text(first), 1],
       ]),
       primaryKeys: new Map([[text(second), 1]]),
+    });
+    // The new thread was handed the key, but a new process would lack it.
+    expect(await change(runtime, 'list', fingerprintOf(second))).toMatchObject({
+      startedWith: new Map([['a', false]]),
     });
   });
 

@@ -5,6 +5,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
@@ -56,8 +57,8 @@ describe('a rotation of keys', () => {
     };
     for (const step of [
       () => a.keys.install(newKey),
-      () => b.keys.use(newKey),
-      () => c.keys.remove(oldKey),
+      () => b.keys.use(newKey, { configured: true }),
+      () => c.keys.remove(oldKey, { configured: true }),
     ]) {
       const traffic = startTraffic(20, emit);
       const report = await step();
@@ -83,6 +84,37 @@ describe('a rotation of keys', () => {
     await using again = await embed('n0', { keyringFile: files[0], bind: at(a) });
     await again.join([at(c)]);
   }); // TestSerf_InstallKey, TestSerf_UseKey, TestSerf_RemoveKey, TestSerf_WriteKeyringFile
+});
+
+describe('a change that a restart would undo', () => {
+  it('is refused, until the caller states that the configurations are changed', async () => {
+    using folder = temporaryFolder();
+    await using crew = new Crew();
+    const keyringFile = join(folder.path, 'keyring.json');
+    writeFileSync(keyringFile, JSON.stringify([oldKey]));
+    const spare = { encryptKey: oldKey, keys: [newKey] };
+    const [{ keys }] = await cluster(crew, { keyringFile }, spare, { encryptKey: oldKey });
+    const refusal = (text: RegExp) => ({ code: 'ERR_KEYS', message: expect.stringMatching(text) });
+    await expect(keys.use(newKey, { configured: true })).rejects.toMatchObject(
+      refusal(/^2\/3 members lack/),
+    );
+    await keys.install(newKey);
+
+    const error: unknown = await keys.use(newKey).catch((reason: unknown) => reason);
+    expect(error).toMatchObject(refusal(/^1\/3 .*forget.*: n2\. .*configured: true.*keyring file/));
+    expect(inspect(error, { depth: null })).not.toContain(newKey);
+    expect(await keys.list({ key: newKey })).toMatchObject({
+      primaryKeys: new Map([[oldKey, 3]]),
+      startedWith: new Map(Object.entries({ n1: true, n2: false })),
+    });
+    await keys.use(newKey, { configured: true });
+
+    // With only a spare key, n1 would encrypt with the removed key after a restart.
+    await expect(keys.remove(oldKey)).rejects.toMatchObject(refusal(/^2\/3 .*again.*: n1, n2\./));
+    expect((await keys.list()).keys.get(oldKey)).toBe(3);
+    await keys.remove(oldKey, { force: true });
+    expect([...(await keys.list()).keys]).toEqual([[newKey, 3]]);
+  });
 });
 
 describe('a list of keys', () => {

@@ -59,8 +59,8 @@ describe.each(runtimes)('the recording of a node with the %s runtime', (runtime)
     await using b = await embed('b', options);
     await b.join([at(a)]);
     await b.keys.install(other);
-    await b.keys.use(other);
-    await b.keys.remove(one);
+    await b.keys.use(other, { configured: true });
+    await b.keys.remove(one, { configured: true });
     for (const node of [a, b]) {
       const recording = Buffer.from(await node.recording());
       for (const key of [one, other]) {

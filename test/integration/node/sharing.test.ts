@@ -103,8 +103,8 @@ describe.concurrent('processes that share a node', () => {
     const next = host.spawn();
     await host.offering(1);
     await primary.keys.install(nextKey);
-    await primary.keys.use(nextKey);
-    await primary.keys.remove(key);
+    await primary.keys.use(nextKey, { configured: true });
+    await primary.keys.remove(key, { configured: true });
     next.signal('SIGSTOP');
     await primary.shutdown();
     const starting = host.share();
@@ -136,8 +136,8 @@ describe.concurrent('processes that share a node', () => {
       host.registry.resolve('web').some(({ meta }) => meta['pid'] === `${current.process.pid}`),
     );
     await second.keys.install(nextKey);
-    await second.keys.use(nextKey);
-    await second.keys.remove(key);
+    await second.keys.use(nextKey, { configured: true });
+    await second.keys.remove(key, { configured: true });
     await second.setTags({ zone: 'b' });
     current.signal('SIGSTOP');
     await second.shutdown();
@@ -297,8 +297,8 @@ describe.concurrent('processes that share a node', () => {
     const a = await host.share();
     await a.join([at(host.outside)]);
     await a.keys.install(nextKey);
-    await a.keys.use(nextKey);
-    await a.keys.remove(key);
+    await a.keys.use(nextKey, { configured: true });
+    await a.keys.remove(key, { configured: true });
     await host.share();
     const c = await host.share();
     await c.setTags({ role: 'web' });

@@ -130,6 +130,7 @@ export class KeyCluster {
         note('list', new Uint8Array(0));
         return this.keysOf(node);
       },
+      wasStartedWith: (fingerprint) => this.#ringOf(node).wasStartedWith(fingerprint),
     };
   }
 

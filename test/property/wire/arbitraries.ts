@@ -188,13 +188,17 @@ const plainSerfMessage: Arbitrary<SerfMessage> = fc.oneof(
     member: fc.option(conflictMember, { nil: null }),
   }),
   fc.record({ kind: fc.constant('key-request' as const), key: bytesOrNull }),
-  fc.record({
-    kind: fc.constant('key-response' as const),
-    result: fc.boolean(),
-    message: text,
-    keys: listOrNull(text),
-    primaryKey: text,
-  }),
+  fc.record(
+    {
+      kind: fc.constant('key-response' as const),
+      result: fc.boolean(),
+      message: text,
+      keys: listOrNull(text),
+      primaryKey: text,
+      wasStartedWith: fc.boolean(),
+    },
+    { requiredKeys: ['kind', 'result', 'message', 'keys', 'primaryKey'] },
+  ),
 );
 
 export const serfMessage: Arbitrary<SerfMessage> = fc.oneof(

@@ -1,11 +1,14 @@
 /** Two clusters of the same shape, of Go agents and of Folkmoot agents, and both commands asking both the same. */
 
+import { writeFile } from 'node:fs/promises';
+
 import type { Crew } from '../processes/crew.ts';
 import { startGoAgent } from '../agents/go-agent.ts';
 import type { GoAgent } from '../agents/go-agent.ts';
 import { startFolkmootAgent } from '../agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../agents/folkmoot-agent.ts';
 import type { Peer } from '../machine/peers.ts';
+import { temporaryFolder } from '../machine/temporary-folder.ts';
 import { runGoSubcommand, runFolkmootSubcommand } from './run-subcommand.ts';
 import type { SubcommandOutcome } from './run-subcommand.ts';
 import { waitFor } from '../results/wait-for.ts';
@@ -119,13 +122,18 @@ async function startGoSide(crew: Crew, peer: Peer): Promise<Side<GoAgent>> {
 }
 
 async function startFolkmootSide(crew: Crew): Promise<Side<FolkmootAgent>> {
-  const common = ['-profile=lan', `-encrypt=${firstKey}`];
+  const folder = crew.add(temporaryFolder()).path;
   const start = async (
     name: string,
     flags: readonly string[],
     config: Readonly<Record<string, unknown>>,
-  ): Promise<FolkmootAgent> =>
-    crew.add(await startFolkmootAgent({ name, flags: [...common, ...flags], config }));
+  ): Promise<FolkmootAgent> => {
+    // Unlike Serf, Folkmoot refuses a change of keys that a restart would undo.
+    const keyring = `${folder}/${name}.json`;
+    await writeFile(keyring, JSON.stringify([firstKey]));
+    const all = ['-profile=lan', `-keyring-file=${keyring}`, ...flags];
+    return crew.add(await startFolkmootAgent({ name, flags: all, config }));
+  };
   const tagged = (of: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(of).map(([key, value]) => `-tag=${key}=${value}`);
   const a = await start('a', tagged(tags.a), plain);

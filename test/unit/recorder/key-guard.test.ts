@@ -121,6 +121,7 @@ describe('the keys of a recorded node', () => {
       use: () => undefined,
       remove: () => undefined,
       list: () => [own.toString('base64')],
+      wasStartedWith: () => undefined,
     };
     const node = new RecordedNode({ keyring: full });
     node.hear('b', alive('b'));

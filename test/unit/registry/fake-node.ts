@@ -88,6 +88,7 @@ export class FakeNode implements RegistryNode {
     this[internals] = {
       log: silentLogger,
       shortages: new Shortages(silentLogger, () => 0),
+      keys: () => [],
       commands: {
         admit: async (what) => {
           await Promise.resolve();

@@ -1,10 +1,15 @@
-/** `folkmoot-keys`: Serf's `list-keys`, together with the primary keys, which that command leaves out. */
+/** `folkmoot-keys`: Serf's `list-keys`, together with what that command leaves out of the members' answers. */
 
 import type { FolkmootNode } from '../../../node/api.ts';
 import { keyError } from '../serf-words.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 
 type Pairs<T> = readonly (readonly [string, T])[];
+
+export interface KeysRequest {
+  /** The key for `startedWith`, in base64. */
+  readonly key?: string | undefined;
+}
 
 /** A `KeyReport` as JSON. */
 export interface KeysAnswer {
@@ -15,12 +20,15 @@ export interface KeysAnswer {
   readonly messages: Pairs<string>;
   readonly keys: Pairs<number>;
   readonly primaryKeys: Pairs<number>;
+  /** An older agent leaves it out. */
+  readonly startedWith?: Pairs<boolean>;
 }
 
 export function keysCommand(node: FolkmootNode): RpcExtension {
   return {
-    ask: async (): Promise<KeysAnswer> => {
-      const report = await node.keys.list({ allowPartial: true });
+    ask: async (request): Promise<KeysAnswer> => {
+      const { key }: KeysRequest = request ?? {};
+      const report = await node.keys.list({ key, allowPartial: true });
       return {
         error: keyError(report),
         nodes: report.nodes,
@@ -28,6 +36,7 @@ export function keysCommand(node: FolkmootNode): RpcExtension {
         messages: [...report.messages],
         keys: [...report.keys],
         primaryKeys: [...report.primaryKeys],
+        startedWith: [...(report.startedWith ?? [])],
       };
     },
   };

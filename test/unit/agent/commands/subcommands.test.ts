@@ -175,6 +175,13 @@ describe('keys', () => {
     expect(cli.backend.asked).toEqual(['stats', 'list ']);
   });
 
+  it('are used with -force, although a member lacks them', async () => {
+    cli.backend.keyReport = { ...answers, keys: new Map([[key, 1]]) };
+    expect((await cli.run(`keys -use=${key} -configured`)).exitCode).toBe(1);
+    expect((await cli.run(`keys -use=${key} -force`)).exitCode).toBe(0);
+    expect(cli.backend.asked).toEqual(['stats', 'list ', `use ${key}`]);
+  });
+
   it('are not changed after Ctrl-C during the list, and no connection stays', async () => {
     const listing = new Deferred();
     const ask = () => (listing.resolve(), new Promise(() => undefined));

@@ -91,6 +91,7 @@ describe('a key query', () => {
       use: () => 'requested key is not in the keyring',
       remove: () => undefined,
       list: () => ['primary', 'other'],
+      wasStartedWith: () => false,
     };
     const harness = (): Harness => new Harness({}, { keyring });
     const one = harness();
@@ -107,6 +108,10 @@ describe('a key query', () => {
     const three = harness();
     three.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
     expect(answered(three)).toMatchObject({ keys: ['primary', 'other'], primaryKey: 'primary' });
+    expect(answered(three)).not.toHaveProperty('wasStartedWith');
+    const four = harness();
+    four.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(32)));
+    expect(answered(four)).toMatchObject({ primaryKey: 'primary', wasStartedWith: false });
   });
 
   it('without encryption, or without a request in it, is answered with a failure', () => {
@@ -121,6 +126,7 @@ describe('a key query', () => {
       use: () => undefined,
       remove: () => undefined,
       list: () => [],
+      wasStartedWith: () => undefined,
     };
     // What ends a Go process is a failure here; no Folkmoot node could send the empty ones.
     for (const payload of [Uint8Array.of(7), Uint8Array.of(7, 0xc1), Uint8Array.of(6, 0x80)]) {
@@ -137,6 +143,7 @@ describe('a key query', () => {
       use: () => undefined,
       remove: () => undefined,
       list: () => keys,
+      wasStartedWith: () => undefined,
     };
     const node = new Harness({}, { keyring });
     node.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
