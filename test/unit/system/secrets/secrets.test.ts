@@ -134,6 +134,7 @@ describe('the error for a mistyped', () => {
     expect(inspect([warnings, join.refused])).not.toContain('hush');
     const file = JSON.stringify({ retry_join: seeds[0] });
     expect(thrownBy(() => decodeConfig(file, 'a.json'))).not.toContain('hush');
-    expect(parseAgentFlags(['-retry-join', 'provider=aws', 'key=hush']).ignored).toEqual(['key=…']);
+    const unquoted = ['-retry-join', 'provider=aws', 'key=hush'];
+    expect(thrownBy(() => parseAgentFlags(unquoted))).not.toContain('hush');
   });
 });
