@@ -203,6 +203,10 @@ describeRegistry({
       mirror.interrupt();
       expect(await mirror.end()).toMatchObject({ exitCode: 0, err: '' });
       expect(await etcd.read('folkmoot/copies/')).toEqual({});
+      await etcd.put('folkmoot/copies/copied/junk', 'no service');
+      const { err } = await begin('compare').end();
+      expect(err).toContain('cannot be read, and is skipped: folkmoot/copies/copied/junk: ');
+      await etcd.delete('folkmoot/copies/copied/junk');
       await log.deregister();
     });
 

@@ -1,6 +1,6 @@
 /** What a mirror does while it takes the place of another, gives up its own, or stands by. */
 
-import { BehaviorSubject, Subject } from 'rxjs';
+import { BehaviorSubject, Subject, tap } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { candidateInput, cutOffSince } from '../../../../src/backends/mirror/candidates.ts';
@@ -57,7 +57,9 @@ async function start(originals: ServiceInstance[], listed: ServiceInstance[], mo
       snapshot$.next({ instances: now, outdated });
       await vi.advanceTimersByTimeAsync(0);
     };
-    return { snapshot$, offers, remove, set, [Symbol.asyncDispose]: none };
+    const subscribed = vi.fn<() => void>();
+    const watched$ = snapshot$.pipe(tap({ subscribe: subscribed }));
+    return { snapshot$: watched$, subscribed, offers, remove, set, [Symbol.asyncDispose]: none };
   };
   const [source, target, stop$] = [sideOf(originals), sideOf(listed), new Subject<void>()];
   const end: { outcome?: unknown } = {};
@@ -124,6 +126,18 @@ describe('a successor', () => {
     expect(removed).toEqual([3, 2, 1, 5].map((port) => `mirror-old/a/web-${port}`));
   });
 
+  it('leaves an old copy that is unhealthy like its original until it has its own', async () => {
+    const failed = { status: 'critical' };
+    const { removed } = await start([original(1, failed)], [me, copy('old', 1, failed)]);
+    expect(removed).toEqual([]);
+  });
+
+  it('removes nothing before it is the active mirror', async () => {
+    const listed = [candidate('first', 1), me, copy('old', 1)];
+    const { removed } = await start([original(1, { status: 'critical' })], listed);
+    expect(removed).toEqual([]);
+  });
+
   it('does not trust an outdated source that lacks an instance', async () => {
     const { source, target, removed } = await start([], [candidate('old', 1), me]);
     await source.set([], 'The connection is lost.');
@@ -170,6 +184,14 @@ describe.each(['stops', 'is replaced'])('a mirror that %s', (how) => {
     expect([copies.size, end.outcome]).toEqual([0, how === 'stops' ? 'stopped' : undefined]);
   });
 
+  it('gives a further successor a whole TTL', async () => {
+    const { target, copies } = await handOver();
+    await vi.advanceTimersByTimeAsync(ttlMs - 1_000);
+    await target.set([candidate('further', 1)]);
+    await vi.advanceTimersByTimeAsync(ttlMs - 1_000);
+    expect(copies.size).toBe(3);
+  });
+
   it('keeps its remaining copies up to date, and adds none', async () => {
     const { source, copies } = await handOver();
     await source.set([original(1, { tags: ['v2'] }), original(4)]);
@@ -182,6 +204,49 @@ it('a replaced mirror keeps its copies while its successor has no source either'
   await target.set([candidate('new', cutOffSince + 1)]);
   await vi.advanceTimersByTimeAsync(4 * ttlMs);
   expect(copies.size).toBe(1);
+});
+
+it('a mirror that is replaced a second time gives its successor a whole TTL again', async () => {
+  const { target, copies } = await start([original(1)], [me]);
+  await target.set([candidate('new', 1), me]);
+  await target.set([me]);
+  await vi.advanceTimersByTimeAsync(2 * ttlMs);
+  await target.set([candidate('new', 1), me]);
+  expect(copies.size).toBe(1);
+});
+
+describe('a stopping mirror', () => {
+  it('keeps its copies while the target still lists it as the active one', async () => {
+    const { copies, end, stop } = await start(
+      [original(1)],
+      [me, candidate('later', 3), copy('me', 1)],
+    );
+    stop();
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect([copies.size, end.outcome]).toEqual([1, undefined]);
+  });
+
+  it.each([
+    { whom: 'no successor', listed: [], waitMs: 0 },
+    {
+      whom: 'a successor without a source',
+      listed: [candidate('new', cutOffSince)],
+      waitMs: ttlMs,
+    },
+  ])('ends after $waitMs ms with $whom', async ({ listed, waitMs }) => {
+    const { target, end, stop } = await start([original(1)], [me]);
+    stop();
+    await target.set(listed);
+    await vi.advanceTimersByTimeAsync(waitMs);
+    expect(end.outcome).toBe('stopped');
+  });
+
+  it('never lets go of its source, which would forget the instances that it retains', async () => {
+    const { source, stop } = await start([original(1)], [me]);
+    stop();
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(source.subscribed).toHaveBeenCalledOnce();
+  });
 });
 
 describe('a standby in the default group', () => {
@@ -217,6 +282,7 @@ describe('a standby in the default group', () => {
 
   it.each([
     { when: 'its group is named', options: {} },
+    { when: 'it becomes the active mirror', target: [me] },
     { when: 'it has nothing to copy', source: [] },
     { when: 'its source is outdated', sourceOutdated: 'lost' },
     { when: 'its target is outdated', targetOutdated: 'lost' },
