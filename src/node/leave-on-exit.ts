@@ -9,7 +9,7 @@ import type { FolkmootNode } from './api.ts';
 import { internalsOf } from './internals.ts';
 
 /** Maximum time by which a node delays the exit. A small cluster needs a tenth of it. */
-const leaveMsMax = 2_000;
+export const leaveMsMax = 2_000;
 
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
@@ -26,7 +26,7 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * program or framework handles SIGTERM itself. The host finishes and exits as it does without Folkmoot, and can use the
  * node until then. After a crash, the members still see a failure. Returns a function that undoes the call.
  *
- * A service drains when you close its server. In the simulator this call does nothing, because `cluster.stop` leaves.
+ * A service drains when you close its server.
  *
  * @throws FolkmootError `ERR_OPTION` for a node with `sharedSocket` or the `inline` runtime.
  * @example
@@ -36,8 +36,8 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * ```
  */
 export function leaveOnExit(node: FolkmootNode): () => void {
-  const { commands, isSimulated, onClose } = internalsOf(node);
-  if (isSimulated) return () => undefined;
+  const { commands, leaveOnSimulatedExit, onClose } = internalsOf(node);
+  if (leaveOnSimulatedExit !== undefined) return leaveOnSimulatedExit();
   const { leaveSync } = commands;
   if (leaveSync === undefined) {
     const remedy =

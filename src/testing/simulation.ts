@@ -372,16 +372,17 @@ export class Simulation {
     for (const node of this.#cluster.nodes.values()) node.checkAll();
   }
 
-  /** The hash of everything that happened. The same seed, scenario and code give the same hash. */
+  /** The hash of everything that happened. The same seed and code give the same hash. Throws as `traceLines` does. */
   traceHash(): string {
     return this.#cluster.trace.hash();
   }
 
   /**
    * The latest lines of the trace, oldest first. With `trace: 'full'`, the simulation keeps up to 200,000 lines. The
-   * other modes keep far fewer lines.
+   * other modes keep far fewer lines. Throws `ERR_STATE` with `trace: 'off'`.
    */
   traceLines(): readonly string[] {
+    this.#cluster.trace.demandOn();
     return this.#cluster.trace.lines();
   }
 

@@ -23,7 +23,6 @@ it.each<[string, () => unknown]>([
   ['queueMicrotask', () => queueMicrotask(exit)],
   ['an event target', () => AbortSignal.timeout(1).addEventListener('abort', exit)],
   ['a connection', () => createServer(exit).listen(80, () => connect(80, 'n2'))],
-  ['cluster.call', exit],
 ])('the code 0 in %s ends the server as a crash does, and it can restart', async (_, start) => {
   using cluster = await startCluster({ nodes: 2 }, () => undefined);
   await cluster.call('n2', start);
@@ -121,16 +120,47 @@ it('a server that has survived an error may exit when the test stops it', async 
   await expect(cluster.stop('n1')).resolves.toBeUndefined();
 });
 
-it('a call ends when its server exits', async () => {
+it.each<[string, () => unknown]>([
+  ['at once', exit],
+  ['from a timer', () => new Promise(() => void setTimeout(exit, 5_000))],
+])('a call rejects if its server exits %s', async (_, work) => {
   const cluster = await startCluster({ nodes: 1 }, () => undefined);
-  const drain = () => new Promise(() => void setTimeout(exit, 5_000));
-  await expect(cluster.call('n1', drain)).resolves.toBeUndefined();
+  const message = expect.stringContaining('n1 has exited before the call returned') as string;
+  await expect(cluster.call('n1', work)).rejects.toMatchObject({ code: 'ERR_STATE', message });
+  expect(cluster.isRunning('n1')).toBe(false);
 });
+
+it('a call rejects as soon as its server crashes', async () => {
+  const cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const call = cluster.call('n1', () => new Promise(() => undefined));
+  cluster.crash('n1');
+  await expect(call).rejects.toThrow('n1 has ended before the call returned');
+});
+
+it.each([[[]], [['n1']]])('settle fails if all servers but %j have exited', async (crashed) => {
+  const cluster = await startCluster({ nodes: 2 }, () => void setTimeout(exit, 5_000));
+  for (const name of crashed) cluster.crash(name);
+  await expect(cluster.settle()).rejects.toThrow('the last one, n2, has ended itself by an exit');
+});
+
+it.each(['crash', 'stop'] as const)(
+  "settle passes after the test's %s of the last server",
+  async (end) => {
+    const cluster = await startCluster({ nodes: 2 }, (node) => {
+      if (node.name === 'n1') setTimeout(exit, 5_000);
+      process.on('SIGTERM', exit);
+    });
+    await cluster.settle();
+    await cluster[end]('n2');
+    await expect(cluster.settle()).resolves.toBeUndefined();
+  },
+);
 
 it('a timeline tells an exit from a crash', async () => {
   const printed = await timelineOf(async () => {
     const cluster = await startCluster({ nodes: 2 }, () => undefined);
-    await cluster.call('n1', exit);
+    await cluster.call('n1', () => setTimeout(exit, 1));
+    await cluster.run(1);
     cluster.crash('n2');
   });
   expect(printed.match(/== n\d.*/g)).toEqual(['== n1 exits', '== n2 crashes']);

@@ -3,7 +3,13 @@
 import { describe, expect, it } from 'vitest';
 
 import { clusters, faults, schedules } from '../../src/testing/fast-check.ts';
-import { createSimulation, replay, Schedule, startCluster } from '../../src/testing/index.ts';
+import {
+  createSimulation,
+  replay,
+  runScenario,
+  Schedule,
+  startCluster,
+} from '../../src/testing/index.ts';
 import type { Simulation, TestCluster } from '../../src/testing/index.ts';
 
 const unknown = { colour: 'red' } as never;
@@ -66,9 +72,34 @@ describe('an asynchronous condition is refused', () => {
     await expect(cluster.until(isNever)).rejects.toThrow('until does not await its function');
   });
 
+  it('by always', async () => {
+    using cluster = await startCluster({ nodes: 1 }, () => null);
+    cluster.always(isNever);
+    await expect(cluster.run(1)).rejects.toThrow('always does not await its function');
+  });
+
   it('by runUntil', () => {
     expect(() => createSimulation().runUntil(isNever)).toThrow('runUntil does not await');
   });
+});
+
+it('a check of always fails the run when it returns false', async () => {
+  using cluster = await startCluster({ nodes: 2 }, () => null);
+  cluster.always(() => cluster.apps.size === 2);
+  await cluster.run(1);
+  cluster.crash('n1');
+  await expect(cluster.run(1)).rejects.toThrow('returned false: () => cluster.apps.size === 2');
+});
+
+it('a run without a trace has neither a hash nor lines', async () => {
+  using cluster = await startCluster({ nodes: 1 }, () => null);
+  const report = runScenario({ title: 'nothing', operations: [] }, { trace: 'off' });
+  const refused = "Start it with the option trace: 'hash'";
+  expect(() => report.traceHash).toThrow(refused);
+  for (const run of [cluster, report.simulation]) {
+    expect(() => run.traceHash()).toThrow(refused);
+    expect(() => run.traceLines()).toThrow(refused);
+  }
 });
 
 describe('a step of a schedule', () => {

@@ -175,6 +175,13 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#commands.keepBelow(ownCommandsFrom);
   }
 
+  /** Leaves the cluster without the server's code, which has ended. Calls `done` when the node has left. */
+  leaveAlone(done: () => void): void {
+    this.#process?.leavesAlone();
+    this.#process = undefined;
+    this.command({ kind: 'leave' }, done);
+  }
+
   /**
    * Ends the process abruptly, without a graceful leave. Returns the incoming streams that the kernel then closes. If
    * `reason` is `host-down`, the kernel is down too and closes nothing, so the result is empty.

@@ -12,6 +12,7 @@ import type { SimulationOptions } from '../simulation-options.ts';
 /** The results of a scenario run. All times are virtual, because the simulator never reads a real clock. */
 export interface ScenarioReport {
   readonly seed: number;
+  /** With `trace: 'off'`, reading it throws `ERR_STATE`. */
   readonly traceHash: string;
   /** The virtual time at the end of the run, in ms. */
   readonly time: number;
@@ -32,9 +33,13 @@ export function runScenario(scenario: Scenario, options: SimulationOptions = {})
   const run = new ScenarioRun(simulation);
   for (const operation of scenario.operations) run.apply(operation);
   simulation.checkAll();
+  // The caller may let the simulation go on.
+  const hash = options.trace === 'off' ? undefined : simulation.traceHash();
   return {
     seed: simulation.seed,
-    traceHash: simulation.traceHash(),
+    get traceHash() {
+      return hash ?? simulation.traceHash();
+    },
     time: simulation.now,
     steps: simulation.steps,
     waitsMs: run.waitsMs,

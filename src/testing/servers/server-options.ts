@@ -1,5 +1,6 @@
 /** Resolves the options of a simulated node, and refuses options that cannot be simulated. */
 
+import type { NodeLogger } from '../../node/logger.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { resolveOptions } from '../../node/options/options.ts';
 import type { NodeOptions, ResolvedOptions } from '../../node/options/options.ts';
@@ -26,6 +27,13 @@ const refusals = {
 /** The options of `createNode`, without those that the simulator sets itself or does not support. */
 export type ServerNodeOptions = Omit<NodeOptions, keyof typeof refusals>;
 
+interface ServerDefaults {
+  readonly name: string;
+  readonly address: Address;
+  /** Stands in for the default logger, whose warnings would fill the terminal in a test of many runs. */
+  readonly logger: NodeLogger | false;
+}
+
 /**
  * Validates the options of a node on a simulated machine, and fills in the defaults.
  *
@@ -33,16 +41,15 @@ export type ServerNodeOptions = Omit<NodeOptions, keyof typeof refusals>;
  */
 export function resolveServerOptions(
   options: ServerNodeOptions,
-  name: string,
-  address: Address,
+  { name, address, logger }: ServerDefaults,
 ): ResolvedOptions {
   for (const [option, remedy] of Object.entries(refusals)) {
     const value: unknown = Reflect.get(options, option);
     if (value !== undefined) throw optionError(option, value, remedy);
   }
   const resolved = resolveOptions({
-    logger: false,
     ...options,
+    logger: options.logger ?? logger,
     name,
     bind: formatAddress(address),
     runtime: 'inline',

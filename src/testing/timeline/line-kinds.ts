@@ -2,9 +2,11 @@
 
 /**
  * A `member` line is a change of a member's status, and a `state` line is a change of tags or of a service.
- * `connect` is an attempt to connect, and `wait` is an HTTP request that waits for a connection.
+ * `connect` is an attempt to connect, and `wait` is an HTTP request that waits for a connection. A `warning` comes
+ * from a node's default logger, and a `partition` line is a call of `acquire`, `sync` or `release`.
  */
-export type LineKind = 'fault' | 'member' | 'state' | 'log' | 'message' | 'connect' | 'wait';
+export type LineKind =
+  'fault' | 'member' | 'state' | 'log' | 'warning' | 'partition' | 'message' | 'connect' | 'wait';
 
 interface Traits {
   /** Whether it concerns the whole run. It is printed after `==`, and the folding starts afresh after it. */
@@ -58,6 +60,24 @@ export const traitsOf: Readonly<Record<LineKind, Traits>> = {
     canBeReaction: true,
     isSent: false,
     marker: '|',
+    replacedBy: undefined,
+  },
+  warning: {
+    isHeading: false,
+    isAlwaysShown: false,
+    isShared: false,
+    canBeReaction: true,
+    isSent: false,
+    marker: '!',
+    replacedBy: undefined,
+  },
+  partition: {
+    isHeading: false,
+    isAlwaysShown: false,
+    isShared: false,
+    canBeReaction: true,
+    isSent: false,
+    marker: undefined,
     replacedBy: undefined,
   },
   message: {

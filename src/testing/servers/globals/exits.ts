@@ -20,12 +20,11 @@ const usualExit = /reallyExit|\[native code\]|ErrorWithStack|process\.exit unexp
 /** The key of the function that a guard wraps. Another copy of Folkmoot may have made that guard. */
 const wrapped = Symbol.for('folkmoot.wrappedExit');
 
-const endingSignals = new Set<unknown>(['SIGINT', 'SIGTERM', 'SIGHUP']);
+/** The code with which a shell reports an end by SIGTERM. Many listeners of that signal exit with it. */
+const sigtermCode = 143;
 
 let guard: Exit | undefined;
 let waits = 0;
-/** A real signal, such as that of Ctrl+C, is meant for the test's process, so a server must then be able to end that. */
-let isSignalled = false;
 
 /** Call this before simulated code runs. The test may have removed a stub or a listener since the last call. */
 export function guardExits(): void {
@@ -46,23 +45,18 @@ export function noteWait(): () => void {
   return () => void (waits -= 1);
 }
 
-/** Takes an event of `process`. Node.js passes a number with a real signal. */
-export function noteSignal(event: unknown, number: unknown): void {
-  if (endingSignals.has(event) && typeof number === 'number') isSignalled = true;
-}
-
 /** Catches the exits with code 0 that have bypassed the guard, such as that of a module which has stored the function. */
 export function beforeRealExit(): void {
   if (Number(realProcess.exitCode ?? 0) !== 0) return;
   const caller = currentProcess();
-  if (caller !== undefined && !isSignalled) {
+  if (caller !== undefined) {
     // Node.js has already changed both. With `_exiting`, it would run no further callback of `nextTick`.
     Object.assign(realProcess, { _exiting: false, exitCode: caller.exitCodeAtStart });
-    end(caller, 0);
+    endByExit(caller, 0);
   }
   if (waits === 0 || !isUnderRunner()) return;
   console.error(
-    "folkmoot: process.exit(0) has ended the test while it waited for a simulated cluster. To end only one server, call that server's code with cluster.call.",
+    'folkmoot: process.exit(0) has ended the test while it waited for a simulated cluster. To end only one server, use cluster.stop.',
   );
   realProcess.exitCode = 1;
 }
@@ -70,26 +64,35 @@ export function beforeRealExit(): void {
 function virtualExit(before: Exit): Exit {
   return function exit(this: unknown, ...args) {
     const caller = currentProcess();
-    if (caller === undefined || isSignalled) return before.apply(this, args);
+    if (caller === undefined) return before.apply(this, args);
     const [code] = args;
-    if (code !== undefined && code !== null) return end(caller, Number(code));
+    if (code !== undefined && code !== null) return endByExit(caller, Number(code));
     const { exitCode = 0 } = process;
     // The next run must not inherit the code that this server has set.
     process.exitCode = caller.exitCodeAtStart;
-    return end(caller, Number(exitCode), `process.exit() while process.exitCode was ${exitCode}`);
+    return endByExit(
+      caller,
+      Number(exitCode),
+      `process.exit() while process.exitCode was ${exitCode}`,
+    );
   };
 }
 
 /** Throws, because the code after the call must not run. */
-function end(caller: VirtualProcess, code: number, call = `process.exit(${code})`): never {
+export function endByExit(
+  caller: VirtualProcess,
+  code: number,
+  call = `process.exit(${code})`,
+): never {
   const exit = new ProcessExit(code);
   // A `catch` around the first call often exits again, with another code.
   if (caller.isOver) throw exit;
   // This keeps the globals replaced until the error has been caught or dropped.
   caller.world.running();
   const earlier = errorBeforeExit(caller);
+  const isClean = code === 0 || (code === sigtermCode && caller.hasSigterm);
   if (earlier !== undefined) failRun(caller, earlier.error);
-  else if (code !== 0) failRun(caller, new Error(`it called ${call}`));
+  else if (!isClean) failRun(caller, new Error(`it called ${call}`));
   caller.exit();
   throw exit;
 }

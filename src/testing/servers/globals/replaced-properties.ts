@@ -2,7 +2,7 @@
 
 interface Replaced {
   readonly target: object;
-  readonly key: string;
+  readonly key: PropertyKey;
   readonly before: PropertyDescriptor | undefined;
   /** The new value, or its getter. */
   readonly now: unknown;
@@ -36,7 +36,7 @@ export class ReplacedProperties {
   }
 
   /** Replaces a property with a getter. Use this when different simulated processes must see different values. */
-  replaceGetter(target: object, key: string, get: () => unknown): void {
+  replaceGetter(target: object, key: PropertyKey, get: () => unknown): void {
     const { enumerable } = this.#note(target, key, get);
     Object.defineProperty(target, key, { get, configurable: true, enumerable });
   }
@@ -52,7 +52,7 @@ export class ReplacedProperties {
     }
   }
 
-  #note(target: object, key: string, now: unknown): { readonly enumerable: boolean } {
+  #note(target: object, key: PropertyKey, now: unknown): { readonly enumerable: boolean } {
     const before = Object.getOwnPropertyDescriptor(target, key);
     this.#replaced.push({ target, key, before, now });
     return { enumerable: before?.enumerable ?? true };

@@ -26,6 +26,7 @@ export class ClusterRecorder {
     this.faults = new FaultRecorder(run, cluster);
     this.#shared = {
       run,
+      faults: this.faults,
       connections: new Connections(run),
       events: new EventRecorder(run),
       queries: new QueryRecorder(run),

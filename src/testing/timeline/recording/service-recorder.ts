@@ -6,9 +6,11 @@ import type { NodeInternals } from '../../../node/internals.ts';
 import type { ServiceInstance } from '../../../registry/api.ts';
 import { decodeClaim } from '../../../registry/partitions/claim.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
+import { lifetimeOf } from '../../../registry/serving/lifetime.ts';
 import type { InstanceChange } from '../../../registry/view/service-index.ts';
 import type { Run } from '../run.ts';
 import { shownText } from '../shown-text.ts';
+import { recordPartitionCalls } from './partition-recorder.ts';
 
 /** In this time after it has opened, a registry learns of all the instances that exist. */
 const firstListingsMs = 500;
@@ -27,6 +29,8 @@ export function recordServices(run: Run, server: string, internals: NodeInternal
 }
 
 function watch(run: Run, server: string, registry: ServiceRegistry): void {
+  lifetimeOf(registry).watchCalls = (service, calls) =>
+    recordPartitionCalls(run, server, service, calls);
   const openedAt = run.now;
   const record = ({ before, now }: InstanceChange): void => {
     const instance = now ?? before;

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { exit } from 'node:process';
 import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { stopOnSignals } from 'folkmoot';
 import { startCluster } from 'folkmoot/testing';
 
 export function defineExitChecks(test) {
@@ -25,6 +26,19 @@ export function defineExitChecks(test) {
   test('the exit that a module has imported by name ends only its server', async () => {
     const cluster = await startCluster({ nodes: 2 }, ({ name }) => name === 'n2' && exit(0));
     assert.deepEqual([...cluster.apps.keys()], ['n1']);
+  });
+
+  test("a stop calls the server's own listener for SIGTERM, which ends only that server", async () => {
+    const seen = [];
+    const cluster = await startCluster({ nodes: 4 }, (node) => {
+      const note = () => seen.push(node.name);
+      if (['n1', 'n2'].includes(node.name)) stopOnSignals(node, { cleanUp: note });
+      else process.once('SIGTERM', (signal) => note() && process.kill(process.pid, signal));
+    });
+    await cluster.stop('n2');
+    await cluster.stop('n3');
+    assert.deepEqual(seen, ['n2', 'n3']);
+    assert.deepEqual([...cluster.apps.keys()], ['n1', 'n4']);
   });
 
   test('another exit code fails the run', async () => {
