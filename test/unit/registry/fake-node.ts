@@ -89,6 +89,7 @@ export class FakeNode implements RegistryNode {
       log: silentLogger,
       shortages: new Shortages(silentLogger, () => 0),
       keys: () => [],
+      allowUnencrypted: false,
       commands: {
         admit: async (what) => {
           await Promise.resolve();
