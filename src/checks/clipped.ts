@@ -8,54 +8,30 @@ import { limits } from '../wire/limits.ts';
 /** Maximum size of a stored check output, in bytes of UTF-8. */
 const { checkOutputBytesMax } = limits;
 
+const encoder = new TextEncoder();
+
 /** Removes credentials from a text, and truncates it to `bytesMax` bytes without splitting a character. */
 export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
   // A UTF-16 unit needs at most three bytes in UTF-8. So a short text always fits, and there is no need to encode it.
   if (text.length * 3 <= bytesMax) return text;
-  const bytes = Buffer.from(text);
-  if (bytes.length <= bytesMax) return text;
-  let end = bytesMax;
-  while (end > 0 && isContinuation(bytes[end])) end -= 1;
-  return bytes.toString('utf8', 0, end);
+  return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);
 }
 
 /** Appends as much of the end of `printed` to `remark` as fits into `bytesMax`. The end names the step that hangs. */
 export function withPrinted(
   remark: string,
-  printed: string,
+  printed = '',
   bytesMax: number = checkOutputBytesMax,
 ): string {
   const bytes = Buffer.from(withoutCredentials(printed).trim());
-  let start = Math.max(0, bytes.length - (bytesMax - Buffer.byteLength(`${remark}: `)));
-  while (isContinuation(bytes[start])) start += 1;
-  if (start >= bytes.length) return clipped(remark, bytesMax);
-  return `${clipped(remark)}: ${bytes.toString('utf8', start)}`;
+  const room = bytesMax - Buffer.byteLength(`${remark}: `);
+  const end = fromWholeCharacter(bytes.subarray(Math.max(0, bytes.length - room)));
+  return end === '' ? clipped(remark, bytesMax) : `${clipped(remark)}: ${end}`;
 }
 
-/** Keeps the last `checkOutputBytesMax` bytes of a stream. */
-export class Tail {
-  #bytes = Buffer.alloc(0);
-  #isCut = false;
-
-  get isCut(): boolean {
-    return this.#isCut;
-  }
-
-  push(piece: Uint8Array): void {
-    const kept = Buffer.concat([this.#bytes, piece.subarray(-checkOutputBytesMax)]);
-    this.#isCut ||= this.#bytes.length + piece.length > checkOutputBytesMax;
-    this.#bytes = Buffer.from(kept.subarray(-checkOutputBytesMax));
-  }
-
-  toString(): string {
-    let start = 0;
-    if (this.#isCut) while (isContinuation(this.#bytes[start])) start += 1;
-    return this.#bytes.toString('utf8', start);
-  }
-}
-
-/** Whether this is a UTF-8 continuation byte, rather than the first byte of a character. */
-function isContinuation(byte: number | undefined): boolean {
-  return byte !== undefined && (byte & 0xc0) === 0x80;
+/** Decodes the end of a text in UTF-8, which may begin in the middle of a character. */
+export function fromWholeCharacter(bytes: Buffer): string {
+  const start = bytes.findIndex((byte) => (byte & 0xc0) !== 0x80);
+  return start === -1 ? '' : bytes.toString('utf8', start);
 }

@@ -8,6 +8,7 @@ import type {
   IncomingHttpStatusHeader,
 } from 'node:http2';
 import type { Socket } from 'node:net';
+import { unescape } from 'node:querystring';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { ownCheckHeader } from '../model/checks/check-kinds.ts';
@@ -17,7 +18,6 @@ import { encodeHealthRequest, readHealthResponse } from './grpc-health.ts';
 import { lookUpUntil } from './look-up.ts';
 import { critical } from './outcome.ts';
 import { tlsOptions } from './tls-options.ts';
-import { unescaped } from './unescaped.ts';
 
 /** Maximum size of a response. The expected message has only a few bytes. */
 export const grpcResponseBytesMax = 1024;
@@ -118,7 +118,7 @@ function judged(what: string, { headers, body }: Answer): CheckOutcome {
   if (httpStatus !== 200) return critical(what, `HTTP status ${httpStatus}`);
   const code = headers['grpc-status'];
   if (code !== '0') {
-    const message = unescaped(String(headers['grpc-message'] ?? ''));
+    const message = unescape(String(headers['grpc-message'] ?? ''));
     return critical(what, `gRPC status ${String(code)} ${message}`.trimEnd());
   }
   const serving = readHealthResponse(body);

@@ -5,6 +5,7 @@ import { connect as connectByHttp2, constants } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { unescape } from 'node:querystring';
 import { connect as tlsConnect } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 
@@ -15,7 +16,6 @@ import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { lookUpUntil } from './look-up.ts';
 import { tlsOptions, unbracketed } from './tls-options.ts';
-import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
@@ -182,7 +182,7 @@ function cutShort(
 function headersOf(url: URL, { method, headers, body }: HttpProbe): Record<string, string> {
   const own = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
   const { username, password } = url;
-  const credentials = Buffer.from(`${unescaped(username)}:${unescaped(password)}`);
+  const credentials = Buffer.from(`${unescape(username)}:${unescape(password)}`);
   const hasBody = body !== undefined || !['GET', 'HEAD', 'OPTIONS'].includes(method);
   return {
     host: url.host,

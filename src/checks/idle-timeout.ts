@@ -22,8 +22,8 @@ export interface IdleTimeout {
   /** The timeout is not extended beyond this time. */
   readonly extendedMsMax: number;
   readonly clock: TimerFunctions;
-  /** The main thread's work so far. */
-  workload(this: void): Workload;
+  /** Returns the main thread's work so far. Without it, the timeout is never extended. */
+  readonly workload: (() => Workload) | undefined;
 }
 
 /** Whether the main thread answers the check: it is a function, or a request to the instance at `port`. */
@@ -40,37 +40,41 @@ export function needsMainThread(probe: CheckProbe, port: number): boolean {
 export function afterIdleTimeout(timeout: IdleTimeout, onLate: () => void): () => void {
   const { timeoutMs, extendedMsMax, clock, workload } = timeout;
   let timer: unknown;
-  const wait = (before: Workload, totalMs: number): void => {
+  const wait = (before: Workload | undefined, totalMs: number): void => {
     timer = clock.setTimeout(() => {
-      const now = workload();
+      const now = workload?.();
+      const isBusy =
+        before !== undefined && now !== undefined && isSaturated(before, now, timeoutMs);
       const extendedMs = totalMs + timeoutMs;
-      if (extendedMs <= extendedMsMax && isSaturated(before, now, timeoutMs)) wait(now, extendedMs);
+      if (extendedMs <= extendedMsMax && isBusy) wait(now, extendedMs);
       else onLate();
     }, timeoutMs);
   };
-  wait(workload(), timeoutMs);
+  wait(workload?.(), timeoutMs);
   return () => clock.clearTimeout(timer);
 }
 
-/** Starts a run, and aborts it at the timeout. */
+/** Starts a run, and aborts it at the timeout. A script then gives its output to `aborted` at once. */
 export function runWithIdleTimeout(
-  run: (signal: AbortSignal) => Promise<CheckOutcome>,
+  run: (signal: AbortSignal, aborted: (printed: string) => void) => Promise<CheckOutcome>,
   signal: AbortSignal,
   timeout: IdleTimeout,
 ): Promise<CheckOutcome> {
   const late = new AbortController();
+  let printed = '';
   return new Promise((resolve, reject) => {
     const cancel = afterIdleTimeout(timeout, () => {
+      late.abort();
       resolve({
         status: 'critical',
         output: `timed out: not done within ${timeout.timeoutMs} ms`,
+        timeout: { printed },
       });
-      late.abort();
     });
     const abort = (): void => late.abort(signal.reason);
     signal.addEventListener('abort', abort, { once: true });
     // Never rejects: the error goes to the outer promise.
-    void run(late.signal)
+    void run(late.signal, (text) => void (printed = text))
       .then(resolve, reject)
       .finally(() => {
         cancel();

@@ -36,8 +36,8 @@ export class MainRuns {
     return untilAborted(answer, signal).catch(() => noAnswer);
   }
 
-  answered({ run, status, output }: CheckRunResult): void {
-    this.#unanswered.get(run)?.({ status, output });
+  answered({ run, ...outcome }: CheckRunResult): void {
+    this.#unanswered.get(run)?.(outcome);
     this.#unanswered.delete(run);
   }
 

@@ -1,5 +1,6 @@
 /** The messages between the main thread and the registrar, which manages services and checks in the worker thread. */
 
+import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { KindFrom } from '../model/checks/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { PendingResult } from '../model/checks/pending-result.ts';
@@ -58,10 +59,8 @@ export interface CheckRun {
 }
 
 /** The result of a check function that ran on the main thread. A result that arrives after the timeout is ignored. */
-export interface CheckRunResult {
+export interface CheckRunResult extends CheckOutcome {
   readonly run: number;
-  readonly status: CheckStatus;
-  readonly output: string;
 }
 
 /** Reports that the registrar deregistered an instance whose check had been critical for too long. */

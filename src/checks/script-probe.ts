@@ -4,10 +4,13 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { resolve as resolvePath } from 'node:path';
 
 import { errorCode } from '../utils/error-message.ts';
+import { openOutputPipe } from '../system/processes/output-pipe.ts';
+import type { OutputPipe } from '../system/processes/output-pipe.ts';
+import { OutputTail } from '../system/processes/output-tail.ts';
 import { killGroup, ownGroup } from '../system/processes/process-group.ts';
 import { scriptFault } from '../system/processes/script-fault.ts';
 import {
@@ -18,8 +21,9 @@ import {
 } from '../system/secrets/secrets.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { within } from '../system/time/within.ts';
+import { limits } from '../wire/limits.ts';
 import type { CheckProbe } from './check-spec.ts';
-import { Tail } from './clipped.ts';
+import { fromWholeCharacter } from './clipped.ts';
 import { critical } from './outcome.ts';
 
 /** The delay between SIGTERM and SIGKILL. */
@@ -45,30 +49,38 @@ export async function runScriptProbe(
   aborted?: (printed: string) => void,
 ): Promise<CheckOutcome> {
   const [file = '', ...args] = probe.command;
-  const output = new Tail();
-  const printed = (): string => withoutSecrets(output.toString(), secretsOf(probe), output.isCut);
+  const output = new OutputTail(limits.checkOutputBytesMax);
+  const printed = (): string =>
+    withoutSecrets(fromWholeCharacter(output.bytes), secretsOf(probe), output.isCut);
+  let pipe: OutputPipe | undefined;
   const abort = (): void => aborted?.(printed());
   signal.addEventListener('abort', abort);
   try {
     signal.throwIfAborted();
-    const child = spawn(file, args, {
-      cwd: probe.cwd,
-      env: { ...process.env, ...probe.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-      ...ownGroup,
-    });
+    pipe = await openOutputPipe(signal);
+    const start = (target: number | 'pipe'): ChildProcess => {
+      signal.throwIfAborted();
+      return spawn(file, args, {
+        cwd: probe.cwd,
+        env: { ...process.env, ...probe.env },
+        stdio: ['ignore', target, target],
+        ...ownGroup,
+      });
+    };
+    const child = pipe === undefined ? start('pipe') : pipe.withInput(start);
     if (child.pid === undefined) return notStarted(file, await whyNotStarted(child, probe));
-    unref(child);
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (piece: Buffer) => output.push(piece));
-    }
-    const { code, killedBy } = await exitOf(child, signal);
+    // At run time the streams of a child are sockets, although their TypeScript type does not say so.
+    const streams = pipe === undefined ? ([child.stdout, child.stderr] as Socket[]) : [pipe.output];
+    for (const handle of [child, ...streams]) handle.unref();
+    for (const stream of streams) stream.on('data', (piece: Buffer) => output.push(piece));
+    const { code, killedBy } = await exitOf(child, streams, signal);
     if (killedBy !== null) return critical(`killed by ${killedBy}`, printed());
     return { status: statusOf(code), output: printed() };
   } catch (error) {
     return notStarted(file, error);
   } finally {
     signal.removeEventListener('abort', abort);
+    pipe?.close();
   }
 }
 
@@ -108,8 +120,14 @@ async function whyNotStarted(
   return fault === undefined ? error : new Error(fault);
 }
 
-async function exitOf(child: ChildProcess, signal: AbortSignal): Promise<Exit> {
-  const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
+async function exitOf(
+  child: ChildProcess,
+  streams: readonly Socket[],
+  signal: AbortSignal,
+): Promise<Exit> {
+  const closed = Promise.all(
+    streams.map((stream) => new Promise((resolve) => stream.once('close', resolve))),
+  );
   const exited = new Promise<Exit>((resolve, reject) => {
     child.once('exit', (code, killedBy) => resolve({ code, killedBy }));
     child.once('error', reject);
@@ -131,21 +149,11 @@ async function exitOf(child: ChildProcess, signal: AbortSignal): Promise<Exit> {
   } finally {
     signal.removeEventListener('abort', abort);
     clearTimeout(killing);
-    child.stdout?.destroy();
-    child.stderr?.destroy();
+    for (const stream of streams) stream.destroy();
   }
 }
 
 function statusOf(code: number | null): CheckOutcome['status'] {
   if (code === 0) return 'passing';
   return code === 1 ? 'warning' : 'critical';
-}
-
-/** Prevents the child process and its pipes from keeping this process alive. */
-function unref(child: ChildProcess): void {
-  child.unref();
-  for (const stream of [child.stdout, child.stderr]) {
-    // At run time a pipe is a `Socket`, although its TypeScript type does not say so.
-    if (stream instanceof Socket) stream.unref();
-  }
 }

@@ -3,8 +3,8 @@
 import { hostClock } from '../../checks/host-clock.ts';
 import { afterIdleTimeout, overloadMsMax } from '../../checks/idle-timeout.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
+import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { judgeCall } from '../../model/checks/check-result.ts';
-import type { CheckJudgement } from '../../model/checks/check-result.ts';
 import { workload } from '../../system/time/heartbeat.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 
@@ -27,15 +27,15 @@ export class CheckRuns {
     // Do not call the function again while its previous call is still running.
     const key = JSON.stringify([id, check]);
     if (this.#running.get(key) === probe) {
-      return { run, ...critical('its last run has not ended yet') };
+      return { run, ...timedOut('its last run has not ended yet') };
     }
     this.#running.set(key, probe);
     const timeout = new AbortController();
     let cancel: (() => void) | undefined;
-    const late = new Promise<CheckJudgement>((resolve) => {
+    const late = new Promise<CheckOutcome>((resolve) => {
       const limits = { timeoutMs, extendedMsMax: overloadMsMax };
       cancel = afterIdleTimeout({ ...limits, clock: hostClock, workload }, () => {
-        resolve(critical(`no answer within ${timeoutMs} ms`));
+        resolve(timedOut(`no answer within ${timeoutMs} ms`));
         timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
       });
     });
@@ -43,14 +43,18 @@ export class CheckRuns {
       if (this.#running.get(key) === probe) this.#running.delete(key);
     });
     try {
-      const { status, output } = await Promise.race([verdict, late]);
-      return { run, status, output: output.slice(0, functionOutputLengthMax) };
+      const outcome: CheckOutcome = await Promise.race([verdict, late]);
+      return { run, ...outcome, output: outcome.output.slice(0, functionOutputLengthMax) };
     } finally {
       cancel?.();
     }
   }
 }
 
-function critical(output: string): CheckJudgement {
+function critical(output: string): CheckOutcome {
   return { status: 'critical', output };
+}
+
+function timedOut(output: string): CheckOutcome {
+  return { ...critical(output), timeout: {} };
 }

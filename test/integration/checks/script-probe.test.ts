@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
+import { OutputTail } from '../../../src/system/processes/output-tail.ts';
 import { hasExited } from '../../support/machine/processes.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -30,18 +30,29 @@ describe('a script check', () => {
     expect(outcome.output.split('\n').sort()).toEqual(['', 'err', 'out']);
   });
 
+  it.runIf(process.platform === 'linux')('may open /dev/stderr and /dev/stdout', async () => {
+    const text = 'set -e; echo one; echo two >/dev/stderr; echo three >/dev/stdout; echo four >&2';
+    const output = 'one\ntwo\nthree\nfour\n';
+    expect(await runScriptProbe(shell(text), never)).toEqual({ status: 'passing', output });
+  });
+
+  it('gets variables whose names a shell would drop', async () => {
+    const probe = { ...node('console.log(process.env["db.host"])'), env: { 'db.host': 'one' } };
+    expect((await runScriptProbe(probe, never)).output).toBe('one\n');
+  });
+
   it('hands over its output at once when it is aborted, without its secrets', async () => {
     await using at = temporaryFolder();
     const file = join(at.path, 'pid');
     const text = `echo asking with $DB_PASSWORD; echo $$ >${file}; sleep 600`;
     const probe = { ...shell(text), env: { DB_PASSWORD: 'open-sesame' } };
+    const read = vi.spyOn(OutputTail.prototype, 'push');
     const timeout = new AbortController();
     const printed: string[] = [];
     const ended = runScriptProbe(probe, timeout.signal, (one) => printed.push(one));
     await pidIn(file);
-    // The output is in the pipe by now. Node.js reads it in the whole turn between these two.
-    await nextTurn();
-    await nextTurn();
+    await waitFor(() => read.mock.calls.length > 0, { describe: 'the output is read' });
+    read.mockRestore();
     timeout.abort();
     expect(printed).toEqual([expect.stringMatching(/^asking with (?!open-sesame)/)]);
     await ended;

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { clipped, Tail } from '../../../src/checks/clipped.ts';
+import { clipped, fromWholeCharacter } from '../../../src/checks/clipped.ts';
+import { OutputTail } from '../../../src/system/processes/output-tail.ts';
 
 const text = fc.string({ unit: 'grapheme', maxLength: 3000 });
 
@@ -29,7 +30,7 @@ describe('the tail of an output that arrives in chunks', () => {
   it('is its last 4,096 bytes, less a character that was cut', () => {
     fc.assert(
       fc.property(text, fc.array(fc.nat({ max: 5000 }), { maxLength: 10 }), (whole, cuts) => {
-        const tail = new Tail();
+        const tail = new OutputTail(4096);
         const bytes = Buffer.from(whole);
         const edges = [...cuts.filter((cut) => cut < bytes.length), bytes.length];
         let from = 0;
@@ -37,7 +38,7 @@ describe('the tail of an output that arrives in chunks', () => {
           tail.push(bytes.subarray(from, edge));
           from = edge;
         }
-        const kept = tail.toString();
+        const kept = fromWholeCharacter(tail.bytes);
         expect(whole.endsWith(kept)).toBe(true);
         const missing = bytes.length - Buffer.byteLength(kept);
         expect(missing === 0 || Buffer.byteLength(kept) > 4096 - 4).toBe(true);
@@ -47,8 +48,8 @@ describe('the tail of an output that arrives in chunks', () => {
   });
 
   it('is bounded however much comes', () => {
-    const tail = new Tail();
+    const tail = new OutputTail(4096);
     for (let piece = 0; piece < 100; piece += 1) tail.push(Buffer.alloc(10_000, 'ab'));
-    expect(tail.toString()).toBe('ab'.repeat(2048));
+    expect(fromWholeCharacter(tail.bytes)).toBe('ab'.repeat(2048));
   });
 });

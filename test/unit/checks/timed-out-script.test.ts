@@ -57,6 +57,22 @@ it('the last instance stays in service', async () => {
   expect(await shown()).toMatchObject({ status: 'warning', output });
 });
 
+it.each(['no answer within 2 s from the database', remark])(
+  'the own error "%s" of the last instance is no timeout',
+  async (output) => {
+    const stage = new Stage();
+    await stage.registrar.request({
+      kind: 'register',
+      registration: { ...registration([script]), isNeeded: true },
+    });
+    await stage.clock.advance(1_000);
+    stage.does = () => Promise.resolve({ status: 'critical', output });
+    await stage.clock.advance(10_000);
+    const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
+    expect(reply).toMatchObject({ outputs: [{ status: 'critical', output }] });
+  },
+);
+
 it.each([
   { outputBytesMax: 4_096, end: `: ${'€'.repeat(1_351)} step 2` },
   { outputBytesMax: 47, end: ': € step 2' },

@@ -21,7 +21,12 @@ export class OutputTail {
     return this.#total;
   }
 
-  push(piece: Buffer): void {
+  /** Whether the beginning of the output is missing. */
+  get isCut(): boolean {
+    return this.#total > this.#bytesMax;
+  }
+
+  push(piece: Uint8Array): void {
     this.#total += piece.length;
     const last = Buffer.concat([this.#bytes, piece.subarray(-this.#bytesMax)]);
     this.#bytes = Buffer.from(last.subarray(-this.#bytesMax));
