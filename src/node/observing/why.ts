@@ -1,6 +1,5 @@
 /** The result of `node.why(name)`: the reasons for a member's status, both as data and as text. */
 
-import { processNow } from '../../system/time/process-now.ts';
 import { reasonsFor } from '../../journal/explanation.ts';
 import type { Reasons, Step } from '../../journal/explanation.ts';
 import { explanationText } from '../../journal/explanation-text.ts';
@@ -29,7 +28,7 @@ export class Explanation implements Reasons {
   }
 
   /** Formats the reasons in English, one step per line. `now` is the current time, in Unix milliseconds. */
-  explain(now: number = processNow()): string {
+  explain(now: number = Date.now()): string {
     return explanationText(this, now);
   }
 

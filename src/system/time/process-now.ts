@@ -16,6 +16,21 @@ export function processClock(): () => number {
   return () => timeOrigin + clock.now();
 }
 
+/** A smaller difference between the system's time and {@link processNow} does not count as a correction. */
+const correctionMsMin = 100;
+
+/** Returns a function that tells what to add to {@link processNow} to get the system's time. The result rarely changes. */
+export function clockCorrection(): () => number {
+  let correctionMs = 0;
+  return () => {
+    // The thread may be interrupted between two readings, so they only give a range.
+    const [before, system, after] = [processNow(), Date.now(), processNow()];
+    const [least, most] = [system - after - correctionMsMin, system - before + correctionMsMin];
+    if (correctionMs < least || correctionMs > most) correctionMs = Math.round(system - before);
+    return correctionMs;
+  };
+}
+
 /** Whether a deadline of the engine has come. A test's fake clock may be far ahead of the worker thread's real one. */
 export function hasCome(at: number): boolean {
   return processNow() >= at && builtIns.performance.timeOrigin + steadyNow() >= at;

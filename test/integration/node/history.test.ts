@@ -3,7 +3,7 @@
 
 import { createNode, FolkmootError, formatAddress } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -170,4 +170,24 @@ it('the history also works with the worker runtime', async () => {
   await b.shutdown();
   await seesStatus(a, 'b', 'failed');
   expect(a.why('b').chain.at(-1)?.text).toContain('a declared it failed');
+});
+
+describe('after a correction of the system’s time', () => {
+  it.each([3_600_000, -3_600_000])('by %i ms, new facts have the new time', async (byMs) => {
+    await using nodes = new Nodes();
+    const [a, b] = [await nodes.start('a'), await nodes.start('b')];
+    const [startedAt] = a.history({ name: 'a' }).map(({ fact }) => fact.at);
+    const { now } = Date;
+    using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + byMs);
+    const since = Date.now() - 1_000;
+    await b.join([formatAddress(a.address)]);
+    await seesStatus(a, 'b', 'alive');
+
+    const times = a.history({ name: 'b', since }).map(({ fact }) => fact.at);
+    expect(times.length).toBeGreaterThan(0);
+    expect(Math.max(...times)).toBeLessThan(Date.now() + 1_000);
+    expect([since, Date.now() + 1_000].map((time) => a.at(time).has('b'))).toEqual([false, true]);
+    expect(a.history({ name: 'a' })[0]?.fact.at).toBe(startedAt);
+    expect(JSON.stringify(a.history({ name: 'b' }))).toMatch(/"meta":"/);
+  });
 });
