@@ -66,8 +66,9 @@ describe.concurrent('an agent', () => {
       });
       const { pid } = agent.process;
       expect(await readFile(`/proc/${pid}/comm`, 'utf8')).toBe('serf\n');
-      // What `pidof` compares: the name, where the first argument has a blank.
-      expect(await readFile(`/proc/${pid}/cmdline`, 'utf8')).toMatch(/^serf agent -node=a /);
+      // What `pidof` compares: the name, where the first argument has a blank. Init scripts look for the path.
+      const [first] = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0');
+      expect(first).toBe(args.join(' '));
     },
   );
 
