@@ -37,12 +37,8 @@ groups:
         expr: >
           max by (cluster, namespace, job) (sum without (status) (folkmoot_members{status=~"alive|suspect|leaving"}))
 
-      # Releases before 0.6.0 do not say how long ago their members failed.
       - record: cluster:folkmoot_members:recently_failed
-        expr: >
-          max by (cluster, namespace, job) (
-            folkmoot_members_recently_failed or ignoring (status) folkmoot_members{status="failed"}
-          )
+        expr: max by (cluster, namespace, job) (folkmoot_members_recently_failed)
 
       # The size of a cluster before a failure. The rule keeps its own last value until the cluster has had that size
       # again for 5 minutes, or lists no failed member, and for a day at most. `unless` bridges a gap in the scrapes.
@@ -132,10 +128,14 @@ groups:
         annotations:
           summary: Instances of the service {{ $labels.service }} are critical, now or again and again.
 
+      # A rolling restart lets each member fail once. The last part finds members that return under new names.
       - alert: FolkmootMembersFailed
         expr: >
           cluster:folkmoot_members:missing
-          or max by (cluster, namespace, job) (changes(folkmoot_members{status="failed"}[15m]) >= 5)
+          or max by (cluster, namespace, job) (folkmoot_members_flapping) > 0
+          or max by (cluster, namespace, job) (
+              changes(folkmoot_members{status="failed"}[15m]) >= 5 and delta(folkmoot_members{status="failed"}[15m]) >= 5
+            )
             and max_over_time(cluster:folkmoot_members:recently_failed[15m]) > 0
         for: 5m
         labels:

@@ -19,4 +19,6 @@ export interface Sample {
 
 export interface MetricValues extends MetricDescription {
   readonly samples: readonly Sample[];
+  /** The same metric for each service, if it has series for each instance. */
+  readonly byService?: Pick<MetricValues, 'labels' | 'samples'>;
 }

@@ -1,5 +1,6 @@
 /** The raw data from which the metrics of a node are computed. */
 
+import type { JournalEntry } from '../../journal/journal.ts';
 import type { HistogramCounts } from '../../utils/histogram.ts';
 import type { Member } from '../../model/members/member.ts';
 import type { PartitionStatus } from '../../model/services/partition-status.ts';
@@ -13,6 +14,8 @@ export interface Reading {
   readonly name: string;
   /** The time of the reading, by the clock of the members' records. */
   readonly now: number;
+  /** Returns the members' failures in the last `ms`. */
+  readonly failuresWithin: (ms: number) => readonly JournalEntry[];
   readonly members: readonly Member[];
   /** The node's statistics; `undefined` until the engine's thread has answered for the first time. */
   readonly stats: NodeStats | undefined;
@@ -28,7 +31,7 @@ export interface Services {
   /** All known instances, by service name. */
   readonly instances: ReadonlyMap<string, readonly ServiceInstance[]>;
   readonly freeze: Freeze;
-  /** How often this process's clients have avoided each instance. */
-  readonly avoidances: Avoidances['counts'];
+  /** How often this process's clients have avoided each instance, and the instances of each service. */
+  readonly avoidances: Pick<Avoidances, 'counts' | 'totals'>;
   readonly partitions: readonly PartitionStatus[];
 }

@@ -28,7 +28,10 @@ export function exportMetrics(
   let previous = new Map<string, MetricValues>();
   const collect: BatchObservableCallback = async (result) => {
     const isLast = node.state === 'shutdown';
-    const values = new Map((await source.read()).map((metric) => [metric.name, metric]));
+    // The SDK never forgets a series, so those of ended instances would use up its limit.
+    const values = new Map(
+      (await source.read()).map((metric) => [metric.name, { ...metric, ...metric.byService }]),
+    );
     for (const { metric, instrument, valueOf } of instruments) {
       const current = values.get(metric) as MetricValues; // `instruments` has only known metrics.
       for (const sample of [...current.samples, ...vanished(previous.get(metric), current)]) {

@@ -114,6 +114,20 @@ const scenes: Readonly<Record<string, Scene>> = {
     play: deploying(({ cluster }, name) => (cluster.restart(name), name)),
   },
   'a rolling deploy with new names': { fires: [], play: deploying(({ cluster }) => cluster.add()) },
+  'a rolling restart without leaves, as by the shipped unit': {
+    fires: [],
+    // In a large fleet, each agent is away for a moment, and some scrapes hit such a moment.
+    mayFire: ['ServiceInstanceCritical'],
+    nodes: 6,
+    play: async ({ cluster, names, pass }) => {
+      for (const name of names.slice(1)) {
+        cluster.crash(name);
+        await pass(0.5);
+        cluster.restart(name);
+        await pass(0.5);
+      }
+    },
+  },
   'the last instance stops gracefully': {
     fires: ['ServiceDown'],
     stays: ['ServiceDown'],
@@ -148,6 +162,34 @@ const scenes: Readonly<Record<string, Scene>> = {
     fires: ['MembersFailed', 'ServiceInstanceCritical'],
     play: spells([crash, 1, 3]),
   },
+  'a member crashes often, and is back before the next scrape': {
+    fires: ['MembersFailed'],
+    play: spells([
+      {
+        begin: async ({ cluster }) => {
+          cluster.crash('n2');
+          await cluster.run(3_000);
+          cluster.restart('n2');
+          await cluster.run(3_000);
+        },
+      },
+      0,
+      2,
+    ]),
+  },
+  'a member crashes often, and returns under new names': {
+    fires: ['MembersFailed'],
+    mayFire: ['ServiceInstanceCritical'],
+    play: async ({ cluster, names, pass }) => {
+      for (let count = 0; count < 9; count += 1) {
+        cluster.crash(names.pop() ?? '');
+        names.push(cluster.add());
+        await pass(1);
+      }
+      // Their instances count until they are long gone.
+      await pass(10);
+    },
+  },
   'a long partition': { ...split, play: spells([partition, 17, 18]) },
   'a cut into equal halves': {
     fires: ['NodesDisagree', 'MembersFailed', 'ServiceInstanceCritical'],
@@ -165,6 +207,12 @@ async function record(play: Scene['play'], nodes = 5): Promise<Recording> {
   await recorder.pass(1);
   await play(recorder);
   await recorder.pass(2);
+  // The last scrape is repeated, so it must have no value that ends by itself.
+  const isFlapping = () =>
+    [...(recorder.recording.at(-1)?.values() ?? [])].some((values) =>
+      values.get('folkmoot_members_flapping'),
+    );
+  for (let minutes = 0; minutes < 15 && isFlapping(); minutes += 1) await recorder.pass(1);
   return prolonged(recorder.recording, 40);
 }
 
