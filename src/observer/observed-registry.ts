@@ -19,7 +19,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** The read-only methods of a registry. Folkmoot's service clients accept this type in place of a full registry. */
 export type ObservedRegistry = Pick<
-  Registry,
+  FolkmootRegistry,
   | 'isReady'
   | 'ready'
   | 'resolve'
@@ -32,9 +32,8 @@ export type ObservedRegistry = Pick<
   | 'services$'
   | 'freeze'
   | 'freeze$'
-> &
-  // An observer always has this method. It is optional so that any `Registry` is still an `ObservedRegistry`.
-  Partial<Pick<FolkmootRegistry, 'partitions'>>;
+  | 'partitions'
+>;
 
 /** An empty table of network coordinates. An observer has no coordinates, so it cannot sort by distance (`near`). */
 const nowhere: CoordinateView = new Map();
