@@ -4,7 +4,6 @@
  */
 
 import type { CatalogueEntry, OwnerDelta } from '../model/messages/catalogue-message.ts';
-import { resumeVersionSkip } from './order.ts';
 
 /** All services of one member. `epoch` rises when the member restarts. `version` rises when a service changes. */
 export interface OwnerPart<Service> {
@@ -64,30 +63,14 @@ export class CatalogueReplica<Service extends Pick<CatalogueEntry, 'version'>> {
     return changed;
   }
 
-  /** Returns one complete list of services for each member that offers services. */
-  states(this: CatalogueReplica<CatalogueEntry>): readonly OwnerDelta[] {
-    return [...this.#parts].map(([owner, { epoch, version, services }]) => ({
-      owner,
-      epoch,
-      from: 0,
-      to: version,
-      entries: [...services.values()],
-    }));
-  }
-
-  /**
-   * Like {@link states}, but for a restarted engine. The crashed engine might have published a catalogue version that
-   * the main thread never received. To avoid reusing that number, this method adds `resumeVersionSkip` to the version
-   * of the local node (`own`).
-   */
-  statesForNextInstance(
-    this: CatalogueReplica<CatalogueEntry>,
-    own: Pick<OwnerDelta, 'owner' | 'epoch'>,
-  ): readonly OwnerDelta[] {
-    const part = this.#parts.get(own.owner) ?? emptyPart(own.epoch, 0);
-    part.version += resumeVersionSkip;
-    this.#parts.set(own.owner, part);
-    return this.states();
+  /** Raises the version of a member's services, without a change of them. */
+  protected skipVersions(
+    { owner, epoch }: Pick<OwnerDelta, 'owner' | 'epoch'>,
+    count: number,
+  ): void {
+    const part = this.#parts.get(owner) ?? emptyPart(epoch, 0);
+    part.version += count;
+    this.#parts.set(owner, part);
   }
 
   /**
@@ -143,9 +126,4 @@ export class CatalogueReplica<Service extends Pick<CatalogueEntry, 'version'>> {
 
 function emptyPart<Service>(epoch: number, version: number): MutablePart<Service> {
   return { epoch, version, services: new Map(), unreadable: new Set() };
-}
-
-/** Creates a replica that keeps the entries as they are, including those that this release cannot read. */
-export function rawReplica(): CatalogueReplica<CatalogueEntry> {
-  return new CatalogueReplica((entry) => entry);
 }

@@ -4,7 +4,6 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/members/member.ts';
 import type { CheckOutput } from '../model/services/service.ts';
-import type { Registry } from '../registry/api.ts';
 import type { FolkmootRegistry } from '../registry/partitions/api.ts';
 import { systemClock } from '../registry/clock.ts';
 import { gossipAddressIn } from '../registry/gossip-addresses.ts';

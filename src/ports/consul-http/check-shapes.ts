@@ -61,20 +61,28 @@ export function serviceChecks(
   return checks.map((check) => checkShape({ ...check, instance }, context.indexOf(instance)));
 }
 
-/** The statuses of the checks that `health/service` shows for an instance, without the cost of the checks' other fields. */
-export function checkStatuses(
-  instance: ServiceInstance,
+/** Counts the checks that `health/service` shows for the instances, without the cost of the checks' other fields. */
+export function countChecks(
+  instances: readonly ServiceInstance[],
   context: ShapeContext,
-): readonly CheckStatus[] {
-  const statuses = instance.checks.map(({ status }) => status);
-  if (maintenanceReason(instance, context) !== undefined) statuses.push(out.status);
-  const member = context.member(instance.node);
-  if (member === undefined) return statuses;
-  statuses.push(serfStatus(member, instance.isStale));
-  const record = context.nodeRecord(member.name);
-  for (const { status } of record?.checks ?? []) statuses.push(status);
-  if (record?.nodeMaintenanceReason !== undefined) statuses.push(out.status);
-  return statuses;
+): Record<CheckStatus, number> {
+  const counts = { passing: 0, warning: 0, critical: 0 };
+  const add = (checks: ServiceInstance['checks']): void => {
+    // V8 iterates over a frozen array many times slower than it reads one by index.
+    for (let at = 0; at < checks.length; at += 1) counts[(checks[at] as CheckSummary).status] += 1;
+  };
+  for (const instance of instances) {
+    add(instance.checks);
+    if (maintenanceReason(instance, context) !== undefined) counts[out.status] += 1;
+    const member = context.member(instance.node);
+    if (member === undefined) continue;
+    counts[serfStatus(member, instance.isStale)] += 1;
+    const record = context.nodeRecord(member.name);
+    if (record === undefined) continue;
+    add(record.checks);
+    if (record.nodeMaintenanceReason !== undefined) counts[out.status] += 1;
+  }
+  return counts;
 }
 
 function isWell({ status }: Member): boolean {

@@ -3,7 +3,7 @@
 import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { filterAndSort, filterOf } from './filter-and-sort.ts';
-import { checkStatuses, nodeChecks, serviceChecks } from './check-shapes.ts';
+import { countChecks, nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
@@ -22,7 +22,9 @@ export const uiRoutes: Routes<ReadRoute> = {
         [...cluster.registry.services.keys()].toSorted().flatMap((name) => {
           const all = cluster.instances(name);
           const found = test ? all.filter((instance) => test(entryOf(instance, context))) : all;
-          return found.length === 0 ? [] : [summaryOf(name, found, context)];
+          if (found.length === 0) return [];
+          const tags = test ? tagsOf(found) : (cluster.registry.services.get(name)?.tags ?? []);
+          return [summaryOf(name, found, tags, context)];
         }),
     };
   },
@@ -70,20 +72,20 @@ function instancesByNode(cluster: ConsulCluster): ReadonlyMap<string, readonly S
   return byNode;
 }
 
+function tagsOf(instances: readonly ServiceInstance[]): readonly string[] {
+  return [...new Set(instances.flatMap(({ tags }) => tags))].toSorted();
+}
+
 function summaryOf(
   name: string,
   instances: readonly ServiceInstance[],
+  tags: readonly string[],
   context: ShapeContext,
 ): object {
-  const counts = { passing: 0, warning: 0, critical: 0 };
-  const tags = new Set<string>();
-  for (const instance of instances) {
-    for (const status of checkStatuses(instance, context)) counts[status] += 1;
-    for (const tag of instance.tags) tags.add(tag);
-  }
+  const counts = countChecks(instances, context);
   return {
     Name: name,
-    Tags: orNull([...tags].toSorted()),
+    Tags: orNull(tags),
     Nodes: instances.map(({ node }) => node),
     InstanceCount: instances.length,
     ChecksPassing: counts.passing,
