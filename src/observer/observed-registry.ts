@@ -4,6 +4,7 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/members/member.ts';
 import type { CheckOutput } from '../model/services/service.ts';
+import type { Registry } from '../registry/api.ts';
 import type { FolkmootRegistry } from '../registry/partitions/api.ts';
 import { systemClock } from '../registry/clock.ts';
 import { gossipAddressIn } from '../registry/gossip-addresses.ts';
@@ -18,7 +19,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** The read-only methods of a registry. Folkmoot's service clients accept this type in place of a full registry. */
 export type ObservedRegistry = Pick<
-  FolkmootRegistry,
+  Registry,
   | 'isReady'
   | 'ready'
   | 'resolve'
@@ -31,7 +32,6 @@ export type ObservedRegistry = Pick<
   | 'services$'
   | 'freeze'
   | 'freeze$'
-  | 'partitions'
 >;
 
 /** An empty table of network coordinates. An observer has no coordinates, so it cannot sort by distance (`near`). */
@@ -42,7 +42,7 @@ export function observedRegistry(
   members: ReadonlyMap<string, Member>,
   link: ObserverLink,
   { registry: options, log }: ResolvedObserverOptions,
-): ObservedRegistry {
+): ObservedRegistry & Pick<FolkmootRegistry, 'partitions'> {
   const { zone } = options;
   return new ServiceRegistry({
     options,

@@ -150,9 +150,9 @@ describe.concurrent('an observer', () => {
     });
     await expect(createObserver({ address: [] })).rejects.toMatchObject({ code: 'ERR_OPTION' });
     const observer = await createObserver({ address, authKey });
-    await expect((observer.registry as Registry).register('web', { port: 1 })).rejects.toThrow(
-      'only finds services',
-    );
+    await expect(
+      (observer.registry as unknown as Registry).register('web', { port: 1 }),
+    ).rejects.toThrow('only finds services');
     await Promise.all([
       expect(observer.registry.waitFor('web')).rejects.toThrow('observer is closed'),
       observer.close(),
