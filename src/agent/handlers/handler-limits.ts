@@ -1,5 +1,8 @@
 export interface HandlerLimits {
-  /** Maximum number of events that wait for their scripts. Further events are dropped, logged and counted. */
+  /**
+   * Maximum number of user events and queries that wait for their scripts. As many member events can wait beside them.
+   * Further events are dropped, logged and counted.
+   */
   readonly handlersWaitingMax: number;
   /** The number of bytes kept from the end of a script's output. */
   readonly handlerOutputBytesMax: number;

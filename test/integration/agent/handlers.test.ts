@@ -276,6 +276,16 @@ describe('events', () => {
     ]);
   });
 
+  it('about members outlast a flood of user events, keep their place, and have a limit of their own', async () => {
+    const specs = ['user=cat >>$OUT', 'member-join=cut -f1 >>$OUT'];
+    await using on = await stage(specs, {}, { handlersWaitingMax: 2 });
+    for (const name of ['a', 'b', 'c', 'd'])
+      on.handlers.handle(userEventOf({ name, payload: name }));
+    for (const name of ['x', 'y', 'z']) on.handlers.handle(joined(name));
+    await expectLogged(on, 'warn 2 events were dropped in all');
+    await expectWritten(on, 'a\nb\nc\nx\ny\n');
+  });
+
   it('are not queued if no script handles them', async () => {
     await using on = await stage(['user:a=cat >>$OUT'], {}, { handlersWaitingMax: 1 });
     on.handlers.handle(userEventOf({ name: 'a', payload: '1' }));
