@@ -49,10 +49,17 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
  */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
+  const { own } = registry;
   await withConsulErrors(async () => {
-    if (id === '_node_maintenance') await registry.own.maintenance(false, '');
-    else if (serviceId === undefined || registry.own.check(id)) await registry.own.removeCheck(id);
-    else await registry.registrations.get(serviceId)?.maintenance(false);
+    if (id === '_node_maintenance') {
+      await own.maintenance(false, '');
+      own.demandStored('maintenance');
+    } else if (serviceId === undefined || own.check(id)) await own.removeCheck(id);
+    else {
+      await registry.registrations.get(serviceId)?.maintenance(false);
+      own.demandStored('maintenance', serviceId);
+    }
+    own.demandStored('check-removal', id);
   });
 }
 

@@ -30,6 +30,27 @@ export interface SavedReport extends SavedStatus {
   readonly at: number;
 }
 
+/** A change that is confirmed only if it is stored. The `id` is that of a service, of the node's record, or of a check. */
+export interface DurableChange {
+  readonly kind: 'deregistration' | 'maintenance' | 'check-removal';
+  readonly id: string;
+}
+
+/** Whether a restart from the services `onDisk` would undo a change that has led to the services `present`. */
+export function isUndone(
+  { kind, id }: DurableChange,
+  onDisk: readonly SavedService[],
+  present: readonly SavedService[],
+): boolean {
+  const matches = ({ input, maintenance }: SavedService): boolean => {
+    if (kind === 'deregistration') return input.id === id;
+    if (kind === 'maintenance') return input.id === id && maintenance !== undefined;
+    return input.checks?.some((check) => (check.id ?? check.name) === id) === true;
+  };
+  const [before, now] = [onDisk.some(matches), present.some(matches)];
+  return kind === 'maintenance' ? before !== now : before && !now;
+}
+
 /** Whether two states differ at most in the outputs and times of their reports. */
 export function isSameButForReports(
   a: SavedService | undefined,

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
+import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { makeSmallDisk } from '../node/snapshot-place.ts';
 
@@ -92,5 +93,67 @@ it.skipIf(!isRoot).each(faults)(
       describe: 'the snapshot is written again',
       deadlineMs: 60_000,
     });
+  },
+);
+
+it.skipIf(!isRoot)(
+  'a disk that cannot be written confirms registrations, but no removal or maintenance that a restart would undo',
+  async () => {
+    await using disk = await makeSmallDisk(diskBytes);
+    const http = `127.0.0.1:${await freePort('127.0.0.1')}`;
+    await using agent = await startFolkmootAgent({
+      config: { data_dir: join(disk.folder, 'data'), http_addr: http },
+    });
+    const put = async (path: string, body = {}): Promise<number> => {
+      const request = { method: 'PUT', body: JSON.stringify(body) };
+      return (await fetch(`http://${http}/v1/agent/${path}`, request)).status;
+    };
+    const read = async (path: string): Promise<readonly string[]> =>
+      Object.keys((await (await fetch(`http://${http}/v1/agent/${path}`)).json()) as object);
+    for (const Name of ['gone', 'gone-by-rpc', 'sick', 'rested', 'checked']) {
+      await put('service/register', { Name, Check: { TTL: '1h', Status: 'passing' } });
+    }
+    await put('service/maintenance/rested?enable=true');
+    const changes = [
+      'service/deregister/gone',
+      'service/maintenance/sick?enable=true',
+      'service/maintenance/rested?enable=false',
+      'check/deregister/_service_maintenance:rested',
+      'check/deregister/service:checked',
+      'maintenance?enable=true',
+    ];
+
+    const [{ spoil, mend }] = faults as [Fault];
+    await spoil(disk.folder);
+    for (const path of [...changes, ...changes]) expect(await put(path), path).toBe(500);
+    for (const [command, body] of [
+      ['folkmoot-deregister', { id: 'gone-by-rpc' }],
+      ['folkmoot-maintenance', { id: 'sick', enable: true }],
+    ] as const) {
+      await expect(agent.rpc((client) => client.ask(command, body))).rejects.toThrow(
+        /in effect, but a restart would undo it.*ENOSPC/,
+      );
+    }
+    expect((await read('services')).toSorted()).toEqual(['checked', 'rested', 'sick']);
+    expect((await read('checks')).toSorted()).toEqual([
+      '_node_maintenance',
+      '_service_maintenance:sick',
+      'service:rested',
+      'service:sick',
+    ]);
+    // A service can start and stop, because no restart would bring it back.
+    expect([
+      await put('service/register', { Name: 'new', Check: { TTL: '1h' } }),
+      await put('check/pass/service:new'),
+      await put('service/maintenance/new?enable=false'),
+      await put('service/deregister/new'),
+    ]).toEqual([200, 200, 200, 200]);
+
+    await mend(disk.folder);
+    await agent.says('is written again');
+    for (const path of changes) expect(await put(path), path).toBe(200);
+
+    await spoil(disk.folder);
+    expect(await put('check/deregister/_node_maintenance')).toBe(500);
   },
 );

@@ -114,6 +114,40 @@ describe.concurrent('an agent', () => {
     );
   });
 
+  it('confirms no repeat of a critical report while its disk is stuck, but that of a passing one', async () => {
+    await using crew = new Crew();
+    const folder = crew.add(temporaryFolder()).path;
+    const [gate, http] = [join(folder, 'gate'), await freeAddress()];
+    const agent = await startFolkmootAgent({
+      config: { data_dir: folder, http_addr: http },
+      environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
+    });
+    crew.add(agent);
+    const put = async (path: string, body = {}): Promise<void> => {
+      const request = { method: 'PUT', body: JSON.stringify(body) };
+      expect((await fetch(`http://${http}/v1/agent/${path}`, request)).status).toBe(200);
+    };
+    const isOffered = async (name: string): Promise<boolean> =>
+      (await (await fetch(`http://${http}/v1/health/service/${name}?passing`)).text()).includes(
+        name,
+      );
+    await put('service/register', { Name: 'sick', Check: { TTL: '1h', Status: 'passing' } });
+    await put('service/register', { Name: 'well', Check: { TTL: '1h', Status: 'critical' } });
+
+    await writeFile(gate, '');
+    let confirmed = 0;
+    const confirming = (path: string) => put(path).then(() => (confirmed += 1));
+    const reports = ['check/fail/service:sick', 'check/pass/service:well'].map(confirming);
+    await waitFor(async () => !(await isOffered('sick')) && (await isOffered('well')));
+    reports.push(confirming('check/fail/service:sick?note=again'));
+    // Each of these waits as long as a report with an unchanged status does.
+    for (const note of ['one', 'two', 'three']) await put(`check/pass/service:well?note=${note}`);
+    expect(confirmed).toBe(0);
+
+    await rm(gate);
+    await Promise.all(reports);
+  });
+
   it('keeps running when the reader of its log has ended', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startFolkmootAgent());
