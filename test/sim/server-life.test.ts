@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/index.ts';
+import type { StopResult } from '../../src/node/stopping.ts';
 import type { Registry } from '../../src/registry/index.ts';
 import { play } from './one-server.ts';
 
@@ -137,6 +138,20 @@ describe('a served server that closes before it has listened', () => {
       await sleep(1_000);
       expect(registry.registrations.size).toBe(0);
     }));
+
+  it.each([
+    ['succeeds', () => sleep(1_000), 10_000, undefined],
+    ['throws', () => Promise.reject(new Error('the peer refuses')), 10_000, 'ERR_STATE'],
+    ['hangs', () => new Promise(() => {}), 10_000, 'ERR_TIMEOUT'],
+    ['gets no time', () => sleep(1), 100, 'ERR_TIMEOUT'],
+  ])('lets the result of a stop say whether its hand-over %s', (_, handOver, timeoutMs, code) =>
+    play(async (registry) => {
+      await registry.serve('web', createServer().listen(80), { handOver, drainGraceMs: 1_000 });
+      await registry.serve('plain', createServer().listen(81));
+      const result = (await registry.stop({ timeoutMs })) as StopResult;
+      expect([result?.code, result?.details]).toEqual([code, code && { service: 'web' }]);
+    }),
+  );
 
   it('hands nothing over if it listens again at once', () =>
     play(async (registry) => {
