@@ -11,6 +11,8 @@ export interface RecentIntent {
   readonly kind: 'join' | 'leave';
   readonly time: LamportTime;
   readonly receivedAt: number;
+  /** Whether it came in a push/pull, and so together with the sender's Lamport clocks. */
+  readonly isFromState?: boolean;
 }
 
 export class RecentIntents {

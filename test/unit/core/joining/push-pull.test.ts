@@ -290,3 +290,36 @@ describe('an extra push/pull', () => {
     expect(node.exchanges()).toHaveLength(0);
   });
 });
+
+describe('the leave of a member that this node never knew', () => {
+  const leftIn = ({ userState }: PushPull) => {
+    const decoded = codec.decodeSerf(userState);
+    return decoded.ok && decoded.value.kind === 'serf-state' && decoded.value.leftMembers;
+  };
+  const told = state(
+    [entry('b')],
+    serfState({ time: 9, statusTimes: new Map([['c', 5]]), leftMembers: ['c'] }),
+  );
+
+  it.each([
+    ['is passed on to that member when it joins', state([entry('c')], serfState(), true), ['c']],
+    ['is not passed on to another node', state([entry('d')], serfState(), true), []],
+    [
+      'is not passed on to a node that lists the member',
+      state([entry('c'), entry('d')], serfState(), true),
+      [],
+    ],
+  ])('%s', (_, request, left) => {
+    const node = new Harness();
+    node.pushPullReply(told);
+    expect(leftIn(node.pushPullReply(request, 'c')) || []).toEqual(left);
+  });
+
+  it('is not passed on if it came by gossip, which brings no event clock', () => {
+    const node = new Harness();
+    node.hearSerf('b', { kind: 'leave-intent', time: 5, node: 'c', prune: false });
+    expect(leftIn(node.pushPullReply(state([entry('c')], serfState(), true), 'c')) || []).toEqual(
+      [],
+    );
+  });
+});
