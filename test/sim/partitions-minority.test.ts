@@ -95,6 +95,21 @@ describe('with three copies', () => {
     expect(status([...cluster.apps.keys()][0]!).counts['no-holder']).toBe(0);
   });
 
+  it('a rolling deploy goes on while some partitions wait', async () => {
+    const nodes = [...abc, 'd', 'e'];
+    const { cluster, at, status, restart } = await diskCluster({ nodes, copies: 3, count: 16 });
+    for (const name of 'de') cluster.crash(name);
+    await cluster.run(30_000);
+    const waiting = status('a').counts['no-holder'];
+    expect(waiting).toBeGreaterThan(0);
+    for (const name of abc) {
+      await cluster.stop(name);
+      await restart(name);
+      expect(readinessOf(at(name).registry).status).toBe('ready');
+    }
+    expect(status('a').counts['no-holder']).toBe(waiting);
+  });
+
   it('sound partitions resume at once beside a thousand lost ones', { tags: 'long' }, async () => {
     const nodes = [...abc, 'd'];
     const { cluster, all, diskOf, wipe, status } = await diskCluster({

@@ -21,6 +21,148 @@ const stories = fc.record({
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 });
 
+/** Each of these stories has a stale read if one rule is taken out. */
+const safetyStories: readonly QuorumStory[] = [
+  // A half-copied file does not count.
+  {
+    copies: 5,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [300, 50, 1],
+    steps: [
+      ['cut', 4, 4_000],
+      ['start', 2, settledMs],
+      ['power loss', 4, 1_000],
+      ['remove', 4, 1_000],
+      ['crash', 1, settledMs],
+      ['crash', 3, 12_000],
+    ],
+  },
+  // A holder goes on only with most of its group.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [1, 1],
+    steps: [
+      ['add', 115, 12_000],
+      ['crash', 3, 300],
+      ['add', 161, 300],
+      ['add', 85, 300],
+      ['cut', 210, settledMs],
+    ],
+  },
+  // A copy resumes only with most of its group.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['power loss', 338, 4_000],
+      ['cut', 411, 4_000],
+      ['remove', 305, 12_000],
+      ['remove', 197, settledMs],
+      ['start under a new name', 317, settledMs],
+      ['start under a new name', 84, 4_000],
+    ],
+  },
+  // A member counts for that only if it remembers the copy too.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [300, 300],
+    steps: [
+      ['crash', 171, settledMs],
+      ['cut', 131, 4_000],
+      ['start', 451, settledMs],
+    ],
+  },
+  // No new copy is made from a minority.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [1, 300, 300],
+    steps: [
+      ['cut', 285, settledMs],
+      ['planned restart', 477, 12_000],
+      ['add', 17, 4_000],
+      ['cut', 361, 4_000],
+    ],
+  },
+  // A quorum also counts the members that are away.
+  {
+    copies: 5,
+    spare: 0,
+    copyMs: 2_500,
+    lagsMs: [300],
+    steps: [
+      ['add', 373, 0],
+      ['remove', 74, settledMs],
+      ['cut', 50, 4_000],
+      ['cut', 221, 4_000],
+    ],
+  },
+  // The heirs of a leaver keep no absent member in its place.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [300, 1, 1],
+    steps: [
+      ['planned restart', 232, 300],
+      ['allowed stop', 480, 0],
+      ['remove', 460, 0],
+      ['add', 108, 4_000],
+      ['cut', 437, 12_000],
+      ['start all', 333, settledMs],
+    ],
+  },
+];
+
+/** In each of these, a partition waits without need if one rule is taken out. */
+const livenessStories: readonly QuorumStory[] = [
+  // A group forgets a member whose copy is replaced.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2_500,
+    lagsMs: [50, 300],
+    steps: [
+      ['allowed stop', 42, settledMs],
+      ['cut', 171, 12_000],
+      ['start all', 356, settledMs],
+    ],
+  },
+  // It does so at once, even within `graceMs`.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [300, 300, 1],
+    steps: [
+      ['add', 464, 1_000],
+      ['power loss', 92, 12_000],
+      ['cut', 88, settledMs],
+    ],
+  },
+  // A disk stays the same member under a new name.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50, 1],
+    steps: [
+      ['power loss of all', 358, 0],
+      ['start under a new name', 290, 12_000],
+      ['cut', 434, 1_000],
+      ['start all', 322, settledMs],
+    ],
+  },
+];
+
 // The back-off of the calls has jitter.
 const { random } = Math;
 beforeEach(() => void (Math.random = () => 0.5));
@@ -45,12 +187,12 @@ async function assertNone(
 
 describe('under crashes, power losses, cuts, new names, planned restarts, and added and removed servers', () => {
   it('no read of a partition succeeds without a record that was confirmed before it began', async () => {
-    const { reads, failedReads } = await assertNone('staleReads', []);
+    const { reads, failedReads } = await assertNone('staleReads', safetyStories);
     expectOverall(() => expect([reads > failedReads, failedReads > 0]).toEqual([true, true]));
   });
 
   it('a partition has a holder whenever most of its disks reach each other, and after each allowed stop', async () => {
-    const { majorities, allowedStops } = await assertNone('needlessWaits', []);
+    const { majorities, allowedStops } = await assertNone('needlessWaits', livenessStories);
     expectOverall(() => expect([majorities > 500, allowedStops > 10]).toEqual([true, true]));
   });
 });

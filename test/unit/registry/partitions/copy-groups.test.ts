@@ -1,0 +1,56 @@
+/** Which disks a copy remembers. */
+
+import { expect, it } from 'vitest';
+
+import { encodeNote, parseNote } from '../../../../src/registry/partitions/disk-note.ts';
+import { nodeOfMember } from '../../../../src/registry/partitions/peers.ts';
+import { play } from './scene.ts';
+import type { Step } from './scene.ts';
+
+const allStop: Step = {
+  see: 'a draining stored, b draining held, c draining held',
+  self: { mode: 'draining' },
+};
+
+it.each<[string, copies: number, Step, group: string]>([
+  ['keeps a member that is away', 4, { see: 'b held, c held' }, 'a b c me'],
+  ['forgets it when it is replaced', 3, { see: 'b held, c held' }, 'b c me'],
+  ['keeps it while a holder owes a sync', 3, { see: 'b held, c held unsynced' }, 'a b c me'],
+  ['keeps it while its own sync runs', 3, { see: 'b held, c held', sync: 'hangs' }, 'a b c me'],
+  ['keeps it while a holder is suspected', 3, { see: 'b held, c held suspect' }, 'a b c me'],
+  ['keeps a member that returns with its copy', 4, { see: 'a stored, b held, c held' }, 'a b c me'],
+  ['forgets one that returns without it', 4, { see: 'a wanted, b held, c held' }, 'b c me'],
+  ['forgets one that has handed over', 4, { see: 'a draining stored, b held, c held' }, 'b c me'],
+  ['keeps that one to break a tie', 3, { see: 'a draining stored, b held' }, 'a b me'],
+  ['keeps one in a planned restart', 4, { see: 'a restarting stored, b held, c held' }, 'a b c me'],
+  ['keeps all if they stop together', 4, allStop, 'a b c me'],
+  ['has only the heirs after a stop', 3, { see: 'a draining held, b held', stop: true }, 'b me'],
+])('the group of a copy %s', async (_, copies, step, group) => {
+  let note = '';
+  const own = { stored: [], saveNote: (text: string) => (note = text) };
+  const see = ['a held', 'b held', 'c held'].slice(0, copies - 1).join(', ');
+  await play([{ copies, see, own }, step]);
+  expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember).join(' ')).toBe(group);
+});
+
+it.each([
+  ['a stored', 'wanted'],
+  ['a stored remembering', 'held'],
+])('after a restart beside "%s", a copy is %s, and keeps its group', async (see, state) => {
+  const group = ['a', 'b', 'me'].map((node) => JSON.stringify([node, 'log']));
+  const groups = new Map([[0, group]]);
+  const before = encodeNote({ member: group[2], count: 1, founders: undefined, groups });
+  let note = before;
+  const own = { note, saveNote: (text: string) => (note = text) };
+  const { server } = await play([{ copies: 3, see, own }]);
+  expect(server.partitions.stateOf(0)).toBe(state);
+  expect(note).toBe(before);
+});
+
+it.each([
+  ['a held enough', 'held'],
+  ['a held minority', 'wanted'],
+])('a new copy beside "%s" is %s', async (see, state) => {
+  const { server } = await play([{ copies: 3, see, own: { stored: [] } }]);
+  expect(server.partitions.stateOf(0)).toBe(state);
+});
