@@ -55,7 +55,6 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // The simulator replaces only one DNS function: `lookup` of `node:dns/promises`.
-  // So use `systemResolver`, which calls no other DNS function.
+  // The usual resolver would read the real machine's `/etc/hosts` and search domains.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -1,10 +1,14 @@
-/** All servers share the object `http.globalAgent`, and so its settings. Each process has its own connections. */
+/**
+ * Gives each process its own `http.globalAgent`. Modules may have stored that object, so it stays the same for all, and
+ * passes each use on to an agent of the calling process.
+ */
 
 import http from 'node:http';
 import type { Agent, ClientRequest } from 'node:http';
 
-import { currentProcess } from '../process/virtual-process.ts';
+import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
 import type { VirtualProcess } from '../process/virtual-process.ts';
+import { httpAgents } from './patchable-modules.ts';
 import type { ReplacedProperties } from './replaced-properties.ts';
 
 /** Node calls `addRequest` for each request. Node's type declarations omit it. */
@@ -12,8 +16,10 @@ type FullAgent = Agent & { addRequest(request: ClientRequest, options: object): 
 
 const settings = [
   'options',
+  'defaultPort',
   'keepAlive',
   'keepAliveMsecs',
+  'agentKeepAliveTimeoutBuffer',
   'maxSockets',
   'maxFreeSockets',
   'maxTotalSockets',
@@ -23,8 +29,11 @@ const settings = [
 /** `destroy` of the agent finds the connections here too. */
 const pools = ['sockets', 'freeSockets', 'requests'] as const;
 
-/** A program can replace the global agent, and go on using the earlier one. */
+/** A test can replace the global agent, and go on using the earlier one. */
 const agents = new WeakMap<Agent, WeakMap<VirtualProcess, FullAgent>>();
+
+/** What a process has assigned to `http.globalAgent`. */
+const assigned = new WeakMap<VirtualProcess, { globalAgent: Agent }>();
 
 export function replaceGlobalAgent(globals: ReplacedProperties): void {
   const shared = http.globalAgent as FullAgent;
@@ -33,29 +42,32 @@ export function replaceGlobalAgent(globals: ReplacedProperties): void {
     const agent = ownAgent(shared);
     return agent === undefined ? before(request, options) : agent.addRequest(request, options);
   });
-  for (const key of pools) {
-    const pool = shared[key];
-    globals.replaceGetter(shared, key, () => ownAgent(shared)?.[key] ?? pool);
-  }
+  for (const key of [...settings, ...pools]) globals.redirect(shared, key, () => ownAgent(shared));
+  globals.redirect(httpAgents, 'globalAgent', () => {
+    const process = currentProcess();
+    if (process?.world.tcp === undefined) return undefined;
+    if (!assigned.has(process)) assigned.set(process, { globalAgent: shared });
+    return assigned.get(process);
+  });
 }
 
-/** Returns the agent that holds the caller's connections, or `undefined` if those are real. */
+/** Returns the agent that holds the caller's settings and connections, or `undefined` if those are real. */
 function ownAgent(shared: Agent): FullAgent | undefined {
   const process = currentProcess();
   if (process?.world.tcp === undefined) return undefined;
   const byProcess = agents.get(shared) ?? new WeakMap<VirtualProcess, FullAgent>();
-  const agent = byProcess.get(process) ?? createAgent(shared);
+  const agent = byProcess.get(process) ?? outsideProcesses(() => copyOf(shared));
   agents.set(shared, byProcess.set(process, agent));
   return agent;
 }
 
-function createAgent(shared: Agent): FullAgent {
+/** A process begins with what the test and the imported modules have set. */
+function copyOf(shared: Agent): FullAgent {
   const agent = new http.Agent() as FullAgent;
   for (const key of settings) {
-    const own: unknown = Reflect.get(agent, key);
+    const value: unknown = Reflect.get(shared, key);
     // A proxy package may have put an agent there that lacks some settings.
-    const get = (): unknown => Reflect.get(shared, key) ?? own;
-    Object.defineProperty(agent, key, { get });
+    if (value !== undefined) Reflect.set(agent, key, key === 'options' ? { ...value } : value);
   }
   return agent;
 }

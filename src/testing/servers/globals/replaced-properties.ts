@@ -41,6 +41,23 @@ export class ReplacedProperties {
     Object.defineProperty(target, key, { get, configurable: true, enumerable });
   }
 
+  /** Passes the reads and writes of a data property on to the object that `owner` returns, if it returns one. */
+  redirect(target: object, key: string, owner: () => object | undefined): void {
+    const before = Object.getOwnPropertyDescriptor(target, key);
+    if (before?.writable !== true) return;
+    const get = (): unknown => {
+      const own = owner();
+      return own === undefined ? before.value : Reflect.get(own, key);
+    };
+    const set = (value: unknown): void => {
+      const own = owner();
+      if (own === undefined) before.value = value;
+      else Reflect.set(own, key, value);
+    };
+    this.#replaced.push({ target, key, before, now: get });
+    Object.defineProperty(target, key, { get, set });
+  }
+
   putBack(): void {
     const replaced = this.#replaced.toReversed();
     this.#replaced = [];

@@ -7,6 +7,9 @@ interface TimerSetup {
   readonly arm: (timer: VirtualTimer, afterMs: number) => void;
 }
 
+/** Node.js fires a timer with a longer delay after 1 ms. */
+export const timerMsMax = 2 ** 31 - 1;
+
 /** The most recently assigned timer id. Ids start high, so that they do not collide with those of real timers. */
 let lastId = 2 ** 40;
 
@@ -41,8 +44,13 @@ export class VirtualTimer implements Disposable {
     return !this.#isOpen || this.#hasRung;
   }
 
+  /** Whether the timer has been neither closed nor refreshed since it had this `arming`. */
+  isDue(arming: number): boolean {
+    return this.#isOpen && arming === this.arming;
+  }
+
   ring(arming: number): void {
-    if (!this.#isOpen || arming !== this.arming) return;
+    if (!this.isDue(arming)) return;
     this.#hasRung = true;
     if (this.#setup.isRepeated) this.refresh();
     else byNumber.delete(this.#id);

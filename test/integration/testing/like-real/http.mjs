@@ -85,6 +85,25 @@ export const programs = {
     return [code, await fetched];
   },
 
+  'a fetch whose server closes the connection': () =>
+    Promise.all(
+      [
+        ({ socket }) => socket.end(),
+        ({ socket }, response) => response.write('a', () => socket.end()),
+      ].map(async (answer) =>
+        fetch(await urlOf(http.createServer(answer)))
+          .then((response) => response.text())
+          .catch(({ message, cause }) => [message, cause.name, cause.code, cause.message]),
+      ),
+    ),
+
+  'a socket whose timeout is a month': async () => {
+    const server = http.createServer((_request, response) => setTimeout(() => response.end(), 20));
+    const request = http.get(await urlOf(server), { timeout: 30 * 86_400_000 });
+    const first = (name) => event(request, name).then(() => name);
+    return Promise.race([first('timeout'), first('response')]);
+  },
+
   'a POST that gets the status 421': () => misdirected((response) => response.end('not here')),
 
   // Before Node.js 26, a real `fetch` fails here.

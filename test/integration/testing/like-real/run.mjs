@@ -4,6 +4,7 @@ import { startCluster } from 'folkmoot/testing';
 import * as errors from './errors.mjs';
 import * as http from './http.mjs';
 import * as names from './names.mjs';
+import * as random from './random.mjs';
 import * as sockets from './sockets.mjs';
 import * as timers from './timers.mjs';
 
@@ -15,7 +16,7 @@ async function simulate(program) {
 }
 
 const seen = {};
-for (const { programs } of [errors, http, names, sockets, timers]) {
+for (const { programs } of [errors, http, names, random, sockets, timers]) {
   for (const [name, program] of Object.entries(programs)) {
     seen[name] = await (process.argv[2] === 'simulated' ? simulate(program) : program());
   }

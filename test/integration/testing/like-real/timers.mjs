@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import timers from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errorOf, ignore } from './helpers.mjs';
+import { errorOf, event, ignore } from './helpers.mjs';
 
 export const programs = {
   'invalid arguments of timers': () =>
@@ -18,6 +19,19 @@ export const programs = {
         () => AbortSignal.timeout('1'),
       ].map(errorOf),
     ),
+
+  'timers that overflow': async () => {
+    const [month, fired] = [30 * 86_400_000, []];
+    for (const ms of [month, Infinity]) setTimeout(() => fired.push(`${ms}`), ms);
+    const longest = setTimeout(() => fired.push('the longest'), 2 ** 31 - 1);
+    const [{ name }] = await Promise.all([
+      event(process, 'warning'),
+      timers.setTimeout(month),
+      once(AbortSignal.timeout(month), 'abort'),
+    ]);
+    clearTimeout(longest);
+    return [name, fired];
+  },
 
   'promisified timers with a signal': () =>
     Promise.all([

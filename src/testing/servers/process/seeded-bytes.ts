@@ -1,0 +1,24 @@
+/** The random bytes of a simulated process. The 32 bits of state behind `Math.random` would let ids collide. */
+
+import { Buffer } from 'node:buffer';
+import { createCipheriv, createHash } from 'node:crypto';
+
+export class SeededBytes {
+  readonly #seed: string;
+  readonly #streams = new Map<string, { update(zeros: Buffer): Buffer }>();
+
+  constructor(seed: string) {
+    this.#seed = seed;
+  }
+
+  /** Each `purpose` has its own sequence of bytes. */
+  draw(purpose: string, count: number): Buffer {
+    let stream = this.#streams.get(purpose);
+    if (stream === undefined) {
+      const key = createHash('sha256').update(`${this.#seed}/${purpose}`).digest();
+      stream = createCipheriv('aes-256-ctr', key, Buffer.alloc(16));
+      this.#streams.set(purpose, stream);
+    }
+    return stream.update(Buffer.alloc(count));
+  }
+}

@@ -1,0 +1,67 @@
+/** The keep-alive probes of one end of a connection. The kernels exchange them, so a pause stops none. */
+
+import type { TcpFailure, TcpPath } from './tcp-end.ts';
+
+export interface KeepAliveTimes {
+  /** The silence before the first probe. */
+  readonly idleMs: number;
+  readonly intervalMs: number;
+  /** How many probes without an answer end the connection. */
+  readonly count: number;
+}
+
+/** What a probe meets. `skipped` means that none is sent, because the retransmission of data decides. */
+export type ProbeOutcome = 'answered' | 'lost' | 'reset' | 'skipped';
+
+interface ProbedEnd {
+  probe(): ProbeOutcome;
+  fail(failure: TcpFailure): void;
+}
+
+export class KeepAlive {
+  readonly #path: TcpPath;
+  readonly #end: ProbedEnd;
+  #times: KeepAliveTimes | undefined;
+  #heardAt = 0;
+  #lost = 0;
+
+  constructor(path: TcpPath, end: ProbedEnd) {
+    this.#path = path;
+    this.#end = end;
+  }
+
+  /** `undefined` turns the probes off. */
+  set(times: KeepAliveTimes | undefined): void {
+    // An HTTP agent repeats its setting after each request.
+    if (times && this.#times && isSame(times, this.#times)) return;
+    this.#times = times;
+    this.heard();
+    if (times !== undefined) this.#wait(times, times.idleMs);
+  }
+
+  heard(): void {
+    this.#heardAt = this.#path.now();
+    this.#lost = 0;
+  }
+
+  #wait(times: KeepAliveTimes, ms: number): void {
+    const heardAt = this.#heardAt;
+    this.#path.plan(ms, () => {
+      if (times !== this.#times) return;
+      if (heardAt === this.#heardAt) this.#probe(times);
+      else this.#wait(times, Math.max(0, this.#heardAt + times.idleMs - this.#path.now()));
+    });
+  }
+
+  #probe(times: KeepAliveTimes): void {
+    if (this.#lost === times.count) return this.#end.fail('ETIMEDOUT');
+    const outcome = this.#end.probe();
+    if (outcome === 'reset') return this.#end.fail('ECONNRESET');
+    this.#lost = outcome === 'lost' ? this.#lost + 1 : 0;
+    this.#wait(times, outcome === 'lost' ? times.intervalMs : times.idleMs);
+  }
+}
+
+function isSame(a: KeepAliveTimes, b: KeepAliveTimes): boolean {
+  return a.idleMs === b.idleMs && a.intervalMs === b.intervalMs && a.count === b.count;
+}
