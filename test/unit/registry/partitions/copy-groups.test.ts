@@ -34,16 +34,16 @@ it.each<[string, copies: number, Step, group: string]>([
 });
 
 it.each([
-  ['a stored', 'wanted'],
-  ['a stored remembering', 'held'],
-])('after a restart beside "%s", a copy is %s, and keeps its group', async (see, state) => {
+  ['a stored', 'acquiring (stored wanted):'],
+  ['a stored remembering', 'held (held): acquire stored'],
+])('after a restart beside "%s", a copy keeps its group: %s', async (see, expected) => {
   const group = ['a', 'b', 'me'].map((node) => JSON.stringify([node, 'log']));
   const groups = new Map([[0, group]]);
   const before = encodeNote({ member: group[2], count: 1, founders: undefined, groups });
   let note = before;
   const own = { note, saveNote: (text: string) => (note = text) };
-  const { server } = await play([{ copies: 3, see, own }]);
-  expect(server.partitions.stateOf(0)).toBe(state);
+  const { outcome } = await play([{ copies: 3, see, own }]);
+  expect(outcome).toBe(expected);
   expect(note).toBe(before);
 });
 
