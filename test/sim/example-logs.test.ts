@@ -5,21 +5,12 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { folder, SimulatedDisk } from '../property/registry/simulated-disk.ts';
+import { SimulatedDisk } from '../property/registry/simulated-disk.ts';
 import { startReplicatedLog } from '../support/example-logs/replicated-log.ts';
-
-const load = (file: string): Promise<unknown> =>
-  import(new URL(`../../examples/partitioned-log/${file}`, import.meta.url).href);
-const { startLog } = (await load('server.mjs')) as {
-  startLog(this: void, registry: object, port: number, store: object): Promise<unknown>;
-};
-const { Store } = (await load('store.mjs')) as {
-  Store: new (folder: string, fs: object) => object;
-};
+import { startLogOn } from '../support/example-logs/simulated-log.ts';
 
 async function startPartitionedLog(node: FolkmootNode): Promise<unknown> {
-  const store = new Store(folder, new SimulatedDisk(() => {}).mount());
-  return startLog(await createRegistry(node), 80, store);
+  return startLogOn(new SimulatedDisk(() => {}), await createRegistry(node));
 }
 
 async function startServers(start: (node: FolkmootNode) => Promise<unknown>) {
@@ -86,7 +77,7 @@ describe('a cursor of the replicated log', () => {
     expect(await statusOf('a', `${cursor}x`)).toBe(410);
     expect(await statusOf('b', cursor)).toBe(410);
     await cluster.stop('a');
-    await cluster.restart('a');
+    cluster.restart('a');
     await cluster.run(5_000);
     expect(await statusOf('a', cursor)).toBe(410);
     expect((await get('http://a/records')).bodies).toEqual(['one']);
