@@ -1,6 +1,5 @@
 /** The raw data from which the metrics of a node are computed. */
 
-import type { JournalEntry } from '../../journal/journal.ts';
 import type { HistogramCounts } from '../../utils/histogram.ts';
 import type { Member } from '../../model/members/member.ts';
 import type { PartitionStatus } from '../../model/services/partition-status.ts';
@@ -14,8 +13,8 @@ export interface Reading {
   readonly name: string;
   /** The time of the reading, by the clock of the members' records. */
   readonly now: number;
-  /** Returns the members' failures in the last `ms`. */
-  readonly failuresWithin: (ms: number) => readonly JournalEntry[];
+  /** Returns the member's name for each failure in the last `ms`. */
+  readonly failuresWithin: (ms: number) => readonly string[];
   readonly members: readonly Member[];
   /** The node's statistics; `undefined` until the engine's thread has answered for the first time. */
   readonly stats: NodeStats | undefined;
