@@ -4,6 +4,7 @@ import { formatAddress } from '../../model/addresses/address.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { parseKey } from '../../node/options/option-values.ts';
 import { isOpenToOthers } from '../../ports/consul-http/access.ts';
+import { loadKeyringFile } from '../../workers/storage/keyring-file.ts';
 import { configKeys } from '../config/config-keys.ts';
 import type { ConfigName } from '../config/config-keys.ts';
 import type { Agent } from './agent.ts';
@@ -30,6 +31,12 @@ export function unappliedSecrets(agent: Agent, config: LoadedConfig): readonly s
   return [`The old secrets stay in force until a restart: ${names.join(', ')}.`];
 }
 
+/** @throws Error if the keyring file was edited, or cannot be read any more. */
+export function checkKeyringFile(agent: Agent, { node: { keyringFile } }: LoadedConfig): void {
+  if (keyringFile === undefined || hasExactly(agent, loadKeyringFile(keyringFile))) return;
+  throw new Error(`${keyringFile} has other keys, and only a restart applies them.`);
+}
+
 function isInForce(name: ConfigName, agent: Agent, config: LoadedConfig): boolean {
   if (name === 'encryptKey' || name === 'spareKey') return hasConfiguredKeys(agent, config);
   if (name !== 'httpReadToken' && name !== 'httpWriteToken') return false;
@@ -37,10 +44,20 @@ function isInForce(name: ConfigName, agent: Agent, config: LoadedConfig): boolea
 }
 
 /** A rotation changes the keys of a running node, which then needs no restart. */
-function hasConfiguredKeys({ node }: Agent, { node: options }: LoadedConfig): boolean {
-  const { encryptKey, keys = [] } = options;
+function hasConfiguredKeys(
+  agent: Agent,
+  { node: { encryptKey, keys = [] } }: LoadedConfig,
+): boolean {
   const configured = encryptKey === undefined ? [] : [encryptKey, ...keys];
-  const wanted = configured.map((key) => base64(parseKey('key', key)));
+  return hasExactly(
+    agent,
+    configured.map((key) => parseKey('key', key)),
+  );
+}
+
+/** The primary key comes first. The order of the others does not matter. */
+function hasExactly({ node }: Agent, keys: readonly Uint8Array[]): boolean {
+  const wanted = keys.map(base64);
   const present = internalsOf(node).keys().map(base64);
   return (
     wanted[0] === present[0] &&

@@ -13,7 +13,7 @@ import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
 import type { LoadedConfig } from './load-config.ts';
-import { applyTokens, unappliedSecrets } from './reload-secrets.ts';
+import { applyTokens, checkKeyringFile, unappliedSecrets } from './reload-secrets.ts';
 import { withoutRegistry } from './tags-file.ts';
 
 /** The result of a reload: the settings that decide whether the agent leaves the cluster on SIGTERM or SIGINT. */
@@ -36,6 +36,7 @@ export async function reload(
   // First, so that a revoked token does not last while the services wait for the disk.
   await attempt('The tokens of the HTTP port stay as they are', () => applyTokens(agent, resolved));
   for (const text of unappliedSecrets(agent, resolved)) complain(text);
+  await attempt('The gossip keys stay as they are', () => checkKeyringFile(agent, resolved));
   await attempt('The event handlers stay as they are', () => {
     if (resolved.handlers.fault !== undefined) throw resolved.handlers.fault;
     agent.handlers.reload(resolved.handlers.specs);

@@ -1,9 +1,13 @@
 /** A reload puts changed secrets in force, or fails. */
 
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
 import { describe, expect, it } from 'vitest';
 
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { freePort } from '../../support/machine/ports.ts';
+import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
 type Config = Readonly<Record<string, unknown>>;
 
@@ -84,5 +88,17 @@ describe.concurrent('a reload', () => {
     expect(await port.reload(changed)).toMatch(/^500 .*encrypt_key/);
     await port.agent.rpc((client) => client.removeKey(before));
     expect(await port.reload(changed)).toBe('200');
+  });
+
+  it('fails after an edit of the keyring file, but not after a rotation has rewritten it', async () => {
+    using folder = temporaryFolder();
+    const config = { keyring_file: join(folder.path, 'keyring') };
+    const [before, after] = [oldKey.toString('base64'), newKey.toString('base64')];
+    await writeFile(config.keyring_file, JSON.stringify([before]));
+    await using port = await startWith(config);
+    await port.agent.rpc((client) => client.installKey(after));
+    expect(await port.reload(config)).toBe('200');
+    await writeFile(config.keyring_file, JSON.stringify([after]));
+    expect(await port.reload(config)).toMatch(/^500 .*keyring has other keys.*restart/);
   });
 });
