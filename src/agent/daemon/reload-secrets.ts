@@ -3,8 +3,8 @@
 import { formatAddress } from '../../model/addresses/address.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { parseKey } from '../../node/options/option-values.ts';
+import { keysOf } from '../../node/options/options.ts';
 import { isOpenToOthers } from '../../ports/consul-http/access.ts';
-import { loadKeyringFile } from '../../workers/storage/keyring-file.ts';
 import { configKeys } from '../config/config-keys.ts';
 import type { ConfigName } from '../config/config-keys.ts';
 import type { Agent } from './agent.ts';
@@ -33,7 +33,7 @@ export function unappliedSecrets(agent: Agent, config: LoadedConfig): readonly s
 
 /** @throws Error if the keyring file was edited, or cannot be read any more. */
 export function checkKeyringFile(agent: Agent, { node: { keyringFile } }: LoadedConfig): void {
-  if (keyringFile === undefined || hasExactly(agent, loadKeyringFile(keyringFile))) return;
+  if (keyringFile === undefined || hasExactly(agent, keysOf({ keyringFile }))) return;
   throw new Error(`${keyringFile} has other keys, and only a restart applies them.`);
 }
 
