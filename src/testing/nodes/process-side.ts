@@ -9,6 +9,4 @@ export interface ProcessSide {
   resumed(): void;
   /** Called when the engine has stopped. The process keeps running only if `reason` is `thread-lost` or `stopped`. */
   stopped(reason: DownReason): void;
-  /** Called before the node leaves without the server's code. No further call follows. */
-  leavesAlone(): void;
 }
