@@ -1,10 +1,11 @@
 /** A graceful stop sends SIGTERM to a server that listens for it. Each server has its own signals. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { leaveOnExit, stopOnSignals } from '../../src/index.ts';
 import type { FolkmootNode } from '../../src/index.ts';
+import { supervisionDefaults } from '../../src/options/machine-defaults.ts';
 import { Schedule, startCluster } from '../../src/testing/index.ts';
 import type { TestCluster } from '../../src/testing/index.ts';
 import { timelineOf } from '../support/simulation/timeline-of.ts';
@@ -107,6 +108,19 @@ it('stopOnSignals stops and cleans up one server, and leaves no listener behind'
   expect(cluster.node('n2').state).toBe('alive');
   expect(statusOfN1(cluster)).toBe('left');
   expect(process.listenerCount('uncaughtException')).toBe(before);
+});
+
+it('stopOnSignals fails the run if the node of its server fails', async () => {
+  using logged = vi.spyOn(console, 'error').mockReturnValue();
+  using cluster = await startCluster({ nodes: 2 }, (node) => void stopOnSignals(node));
+  // A node gives up a thread that keeps dying.
+  for (let crashes = 0; crashes <= supervisionDefaults.restartsMax; crashes += 1) {
+    cluster.crash('n1', { thread: true });
+    await cluster.run(3_000);
+  }
+  await expect(cluster.run(10_000)).rejects.toThrow(/of n1 threw: .*exitCode was 1/);
+  expect(logged).toHaveBeenCalledOnce();
+  expect([cluster.isRunning('n2'), process.exitCode]).toEqual([true, undefined]);
 });
 
 it.each<[string, () => unknown]>([

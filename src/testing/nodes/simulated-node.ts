@@ -169,17 +169,10 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /** Attaches a simulated process. The process receives the engine's outputs and answers the engine's requests. */
-  attach(process: ProcessSide, security: Security): void {
+  attach(process: ProcessSide | undefined, security: Security): void {
     this.#process = process;
     this.security = security;
     this.#commands.keepBelow(ownCommandsFrom);
-  }
-
-  /** Leaves the cluster without the server's code, which has ended. Calls `done` when the node has left. */
-  leaveAlone(done: () => void): void {
-    this.#process?.leavesAlone();
-    this.#process = undefined;
-    this.command({ kind: 'leave' }, done);
   }
 
   /**

@@ -31,7 +31,7 @@ export function recordPartitionCalls(
     const took = (): string => `(${duration(run.now - start)})`;
     const unusual = (pattern: string): void =>
       end({ text: `${pattern} ${took()}`, pattern, isUnusual: true });
-    const done = (): void =>
+    const returned = (): void =>
       signal.aborted ? unusual('aborted') : end({ text: `done ${took()}`, pattern: 'done' });
     const failed = (error: unknown): void =>
       unusual(signal.aborted ? 'aborted' : `failed: ${shownText(errorMessage(error))}`);
@@ -40,8 +40,8 @@ export function recordPartitionCalls(
     try {
       const result = call();
       // The `then` of any other object may start its work a second time.
-      if (isPromise(result)) result.then(done, failed);
-      else done();
+      if (isPromise(result)) result.then(returned, failed);
+      else returned();
       return result;
     } catch (error) {
       failed(error);
