@@ -87,8 +87,9 @@ export default stressScenario({
         active = next;
       }
       const { gaps } = copies;
-      await server.wipe();
-      await waitFor(() => copies.countOf(active) < instances, { deadlineMs });
+      // A few copies can be back before the server's start is noticed.
+      const lost = waitFor(() => copies.countOf(active) < instances, { deadlineMs });
+      await Promise.all([server.wipe(), lost]);
       await measure('after the server has lost all data', active, () => allOf(active));
       active.signal('SIGINT');
       await waitFor(() => active.hasEnded && copies.size === 0, { deadlineMs });
