@@ -4,8 +4,8 @@ import { createSocket } from 'node:dgram';
 import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';
-import { connect } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import { BlockList, connect } from 'node:net';
+import type { AddressInfo, LookupFunction, Socket } from 'node:net';
 import os from 'node:os';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -84,6 +84,19 @@ it('fetch does not use a connection that the test has opened, with or without TL
   }
   expect(dispatch).not.toHaveBeenCalled();
   expect(counts).toEqual({ connections: 1, requests: 1 });
+});
+
+it('a refused connection first meets the checks of its options', async () => {
+  const { port } = await realServer();
+  using cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const withHints = cluster.call('n1', () => connect({ port, hints: 12_345 }));
+  await expect(withHints).rejects.toMatchObject({ code: 'ERR_INVALID_ARG_VALUE' });
+  const blockList = new BlockList();
+  blockList.addAddress(host);
+  const lookup: LookupFunction = (_name, _options, answer) => answer(null, host, 4);
+  // Node.js 20 lacks the option, which later versions keep as this property.
+  const blocked = () => connected(Object.assign(connect({ port, lookup }), { blockList }));
+  await expect(cluster.call('n1', blocked)).rejects.toMatchObject({ code: 'ERR_IP_BLOCKED' });
 });
 
 it('the callback of a lost datagram gets its size', async () => {
