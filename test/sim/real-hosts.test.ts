@@ -176,6 +176,24 @@ describe('DNS', () => {
     expect(queries).toBeGreaterThan(0);
   });
 
+  it.each([
+    ['lookup', 'db.test'],
+    ['lookupService', '192.0.2.1'],
+  ])('%s asks the system only for what realHosts has', async (method, target) => {
+    // Unlike a mock, a plain function does not turn the simulated names off.
+    const before: unknown = Reflect.get(dns.promises, method);
+    onTestFinished(() => void Reflect.set(dns.promises, method, before));
+    Reflect.set(dns.promises, method, () => Promise.resolve('from the system'));
+    const ask = () =>
+      (Reflect.get(dns.promises, method) as typeof dns.promises.lookupService)(target, 0);
+    const answers: unknown[] = [];
+    for (const realHosts of [[], [target]]) {
+      using cluster = await startCluster({ nodes: 1, realHosts }, () => undefined);
+      answers.push(await cluster.call('n1', () => ask().catch(codeOf)));
+    }
+    expect(answers).toEqual(['ENOTFOUND', 'from the system']);
+  });
+
   it("os.hostname is the server's name, and resolves in both directions", async () => {
     using cluster = await startCluster({ nodes: ['a', 'b'] }, () => os.hostname());
     expect([...cluster.apps.values()]).toEqual(['a', 'b']);
