@@ -1,7 +1,5 @@
 /** The keep-alive probes of one end of a connection. The kernels exchange them, so a pause stops none. */
 
-import type { TcpFailure, TcpPath } from './tcp-end.ts';
-
 export interface KeepAliveTimes {
   /** The silence before the first probe. */
   readonly idleMs: number;
@@ -13,20 +11,25 @@ export interface KeepAliveTimes {
 /** What a probe meets. `skipped` means that none is sent, because the retransmission of data decides. */
 export type ProbeOutcome = 'answered' | 'lost' | 'reset' | 'skipped';
 
+interface Clock {
+  now(): number;
+  plan(afterMs: number, run: () => void): void;
+}
+
 interface ProbedEnd {
   probe(): ProbeOutcome;
-  fail(failure: TcpFailure): void;
+  fail(failure: 'ETIMEDOUT' | 'ECONNRESET'): void;
 }
 
 export class KeepAlive {
-  readonly #path: TcpPath;
+  readonly #clock: Clock;
   readonly #end: ProbedEnd;
   #times: KeepAliveTimes | undefined;
   #heardAt = 0;
   #lost = 0;
 
-  constructor(path: TcpPath, end: ProbedEnd) {
-    this.#path = path;
+  constructor(clock: Clock, end: ProbedEnd) {
+    this.#clock = clock;
     this.#end = end;
   }
 
@@ -40,16 +43,16 @@ export class KeepAlive {
   }
 
   heard(): void {
-    this.#heardAt = this.#path.now();
+    this.#heardAt = this.#clock.now();
     this.#lost = 0;
   }
 
   #wait(times: KeepAliveTimes, ms: number): void {
     const heardAt = this.#heardAt;
-    this.#path.plan(ms, () => {
+    this.#clock.plan(ms, () => {
       if (times !== this.#times) return;
       if (heardAt === this.#heardAt) this.#probe(times);
-      else this.#wait(times, Math.max(0, this.#heardAt + times.idleMs - this.#path.now()));
+      else this.#wait(times, Math.max(0, this.#heardAt + times.idleMs - this.#clock.now()));
     });
   }
 
