@@ -1,0 +1,63 @@
+/** examples/partitioned-log.mjs as real processes on Consul, etcd and ZooKeeper, while most of its disks are away. */
+// @module-tag long
+// @module-tag heavy
+
+import type { FolkmootRegistry } from 'folkmoot/registry';
+import { describe, expect, it } from 'vitest';
+
+import { CheckedLoad, LogServers, logSource } from '../support/example-logs/partitioned-log.ts';
+import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
+import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
+import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
+import type { ServerWorld } from '../support/servers/server-worlds.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
+
+/** A server that is busy with its files must not lose its registration. */
+const ttlMs = 6_000;
+
+/** Changes the line of the example that opens the registry. */
+async function sourceOn(world: ServerWorld): Promise<string> {
+  const { module, open, options } = await world.processSetting('');
+  const given = JSON.stringify({ ...options, ttlMs, address: '127.0.0.1' });
+  const line = `const registry = await (await import('${module}')).${open}({ ...${given}, name });`;
+  return logSource.replace(/const registry = .*/, () => line);
+}
+
+describe.each([
+  ['Consul', consulPeer?.status === 'ready', async () => consulWorld(await ConsulServer.start())],
+  ['etcd', etcdPeer?.status === 'ready', async () => etcdWorld(await EtcdServer.start())],
+  ['ZooKeeper', hasZooKeeper, async () => zooKeeperWorld(await ZooKeeperServer.start())],
+])('on %s', (_, isInstalled, startWorld) => {
+  it.runIf(isInstalled)(
+    'a partition neither starts empty nor serves from one copy of three, and resumes with two',
+    async () => {
+      await using world = await startWorld();
+      await using registry = (await world.open('user', { ttlMs })) as FolkmootRegistry;
+      await using servers = new LogServers(registry, {}, await sourceOn(world));
+      await servers.start(['a', 'b', 'c']);
+      await using load = new CheckedLoad(registry, 1);
+      await load.more(20);
+      const { confirmed } = await load.end();
+
+      await servers.kill(['b', 'c']);
+      await servers.untilOutnumbered('a');
+      const partitions = registry.partitions('log', { count: 64, copies: 3 });
+      const holders = new Set<string>();
+      const watching = partitions.holders$.subscribe(() => {
+        for (let partition = 0; partition < partitions.count; partition += 1)
+          for (const { node } of partitions.holdersOfPartition(partition)) holders.add(node);
+      });
+      await servers.startWithoutData(['d', 'e']);
+      await servers.kill(['a']);
+      await servers.startWithoutData(['f']);
+      await servers.startOutnumbered('b');
+      watching.unsubscribe();
+      expect([...holders, ...['d', 'e', 'f'].flatMap((name) => servers.filesOf(name))]).toEqual([]);
+
+      await servers.kill(['d', 'e', 'f']);
+      await servers.start(['c']);
+      expect(await load.end()).toEqual({ confirmed, found: confirmed });
+    },
+    600_000,
+  );
+});
