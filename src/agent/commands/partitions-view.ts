@@ -1,6 +1,6 @@
 /** Formats the tables of `folkmoot partitions`. */
 
-import { countsText, troublesOf } from '../../model/services/partition-status.ts';
+import { countsText, oneMachine, troublesOf } from '../../model/services/partition-status.ts';
 import type { PartitionReport, PartitionStatus } from '../../model/services/partition-status.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
@@ -37,7 +37,7 @@ export function givenUpText(service: string, reports: readonly PartitionReport[]
 }
 
 function sectionsOf(status: PartitionStatus): readonly string[] {
-  const { service, count, copies, counts, servers, ignored } = status;
+  const { service, count, copies, counts, servers, ignored, onOneMachine } = status;
   const state = countsText(counts) || 'all in place';
   const serverRows = [
     ...servers.map((server) => [
@@ -57,6 +57,11 @@ function sectionsOf(status: PartitionStatus): readonly string[] {
     `${printable(service)}: ${count} partitions, ${copies} ${copies === 1 ? 'copy' : 'copies'} each; ${state}`,
     ...table(['Server', 'State', 'Holds', 'Can stop'], serverRows),
     ...table(['Partitions', 'Condition', 'Why'], troubleRows),
+    ...(onOneMachine.length === 0
+      ? []
+      : [
+          `${onOneMachine.length} ${oneMachine.problem} (${numbersText(onOneMachine)}): ${oneMachine.remedy}`,
+        ]),
   ];
 }
 

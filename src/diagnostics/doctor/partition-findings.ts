@@ -1,6 +1,6 @@
 /** The findings of `folkmoot doctor` about partitioned services. */
 
-import { countsText, troublesOf } from '../../model/services/partition-status.ts';
+import { countsText, oneMachine, troublesOf } from '../../model/services/partition-status.ts';
 import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { Finding } from './examination.ts';
@@ -10,7 +10,15 @@ export function partitionFindings(
   registry: Pick<ServiceRegistry, 'services' | 'partitionStatus'>,
 ): readonly Finding[] {
   const statuses = [...registry.services.keys()].map((name) => registry.partitionStatus(name));
-  return statuses.flatMap((status) => (status === undefined ? [] : [findingOf(status)]));
+  return statuses.flatMap((status) =>
+    status === undefined ? [] : [findingOf(status), ...machineFindings(status)],
+  );
+}
+
+function machineFindings({ service, onOneMachine }: PartitionStatus): readonly Finding[] {
+  if (onOneMachine.length === 0) return [];
+  const text = `${service}: ${onOneMachine.length} ${oneMachine.problem}`;
+  return [{ check: 'partitions', verdict: 'warn', text, remedy: oneMachine.remedy }];
 }
 
 function findingOf(status: PartitionStatus): Finding {
