@@ -9,22 +9,28 @@ import { cutShort, duration } from '../line.ts';
 import type { Outcome } from '../line.ts';
 import type { Run } from '../run.ts';
 import { shownText } from '../shown-text.ts';
-import { currentProcess } from '../../servers/process/virtual-process.ts';
+
+/** One process of a server, and the run that records it. */
+export interface RecordedProcess {
+  readonly run: Run;
+  readonly server: string;
+  /** Called when the process ends. */
+  readonly endListeners: Set<() => void>;
+}
 
 const neverEnds: Outcome = { text: 'its process ends first', pattern: 'ends', isUnusual: true };
 
 /** Returns functions that call those in `calls`, and return the very same values, so that the run stays the same. */
 export function recordPartitionCalls(
-  run: Run,
-  server: string,
+  { run, server, endListeners }: RecordedProcess,
   service: string,
   calls: PartitionCalls,
 ): PartitionCalls {
   const record = (text: string, signal: AbortSignal, call: () => unknown): unknown => {
-    const [start, process] = [run.now, currentProcess()];
+    const start = run.now;
     let outcome = cutShort;
     const end = (ending: Outcome): void => {
-      process?.endListeners.delete(died);
+      endListeners.delete(died);
       if (outcome === cutShort && !run.hasEnded) outcome = ending;
     };
     const died = (): void => end(neverEnds);
@@ -35,7 +41,7 @@ export function recordPartitionCalls(
       signal.aborted ? unusual('aborted') : end({ text: `done ${took()}`, pattern: 'done' });
     const failed = (error: unknown): void =>
       unusual(signal.aborted ? 'aborted' : `failed: ${shownText(errorMessage(error))}`);
-    process?.endListeners.add(died);
+    endListeners.add(died);
     run.add({ kind: 'partition', server, text: shownText(text), outcome: () => outcome });
     try {
       const result = call();

@@ -8,29 +8,30 @@ import { decodeClaim } from '../../../registry/partitions/claim.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import { lifetimeOf } from '../../../registry/serving/lifetime.ts';
 import type { InstanceChange } from '../../../registry/view/service-index.ts';
-import type { Run } from '../run.ts';
 import { shownText } from '../shown-text.ts';
 import { recordPartitionCalls } from './partition-recorder.ts';
+import type { RecordedProcess } from './partition-recorder.ts';
 
 /** In this time after it has opened, a registry learns of all the instances that exist. */
 const firstListingsMs = 500;
 
 /** Watches each registry that the server's code opens on a node. */
-export function recordServices(run: Run, server: string, internals: NodeInternals): void {
+export function recordServices(process: RecordedProcess, internals: NodeInternals): void {
   let open: ServiceRegistry | undefined;
   // A node tells nobody of its registry, and should not pay for that outside a timeline.
   Object.defineProperty(internals, 'openRegistry', {
     get: () => open,
     set: (registry: ServiceRegistry | undefined) => {
       open = registry;
-      if (registry !== undefined) watch(run, server, registry);
+      if (registry !== undefined) watch(process, registry);
     },
   });
 }
 
-function watch(run: Run, server: string, registry: ServiceRegistry): void {
+function watch(process: RecordedProcess, registry: ServiceRegistry): void {
+  const { run, server } = process;
   lifetimeOf(registry).watchCalls = (service, calls) =>
-    recordPartitionCalls(run, server, service, calls);
+    recordPartitionCalls(process, service, calls);
   const openedAt = run.now;
   const record = ({ before, now }: InstanceChange): void => {
     const instance = now ?? before;
