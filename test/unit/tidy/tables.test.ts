@@ -53,7 +53,7 @@ it('an API page links to each export of its path, and prints no entry twice', ()
 it('the API page of the simulator ends with the types of the protocol', () => {
   const last = apiPage('testing.md').split('\n## ').at(-1) ?? '';
   expect(last).toMatch(/^Types of the protocol/);
-  expect(entriesOf(last)).toEqual(expect.arrayContaining(['Ack', 'EngineOptions', 'PushPull']));
+  expect(entriesOf(last)).toEqual(expect.arrayContaining(['Ack', 'EngineStats', 'PushPull']));
   expect(entriesOf(last)).not.toContain('CrashOptions');
 });
 
