@@ -5,13 +5,13 @@ import type { Observable } from 'rxjs';
 import type { Journal } from '../journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/addresses/address.ts';
-import type { FolkmootError } from '../model/error.ts';
 import type { Member } from '../model/members/member.ts';
 import type { StatusChange } from '../model/members/status-change.ts';
 import type { MemberEvent, SuspicionEvent } from '../streams/member-events.ts';
 import type { StateObservable } from '../streams/state-observable.ts';
 import type { RuntimeStats } from '../workers/runtime.ts';
 import type { WaitOptions } from './abort.ts';
+import type { CloseReason } from './close-reason.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
 import type { FailedAddress, SeedStats } from './joining/join-reports.ts';
 import type { MessageStats } from './messaging/inbox.ts';
@@ -19,12 +19,7 @@ import type { Messaging } from './messaging/messaging.ts';
 import type { ObservingApi } from './observing/observing.ts';
 import type { TagsInput } from './options/option-values.ts';
 
-/** Why a node has shut down. */
-export type CloseReason =
-  /** The program stopped the node. `hasLeft` tells whether the node left the cluster first. */
-  | { readonly kind: 'shutdown'; readonly hasLeft: boolean }
-  /** A fatal error ended the node: `ERR_NAME_CONFLICT` or `ERR_WORKER`. */
-  | { readonly kind: 'failed'; readonly error: FolkmootError };
+export type { CloseReason };
 
 export type { FailedAddress, SeedStats, WaitOptions };
 

@@ -1,4 +1,4 @@
-import type { CloseReason } from './api.ts';
+import type { CloseReason } from './close-reason.ts';
 
 type Callback = (reason: CloseReason) => void;
 

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/index.ts';
-import type { StopResult } from '../../src/node/stopping.ts';
+import type { FolkmootError } from '../../src/index.ts';
 import type { Registry } from '../../src/registry/index.ts';
 import { play } from './one-server.ts';
 
@@ -148,7 +148,7 @@ describe('a served server that closes before it has listened', () => {
     play(async (registry) => {
       await registry.serve('web', createServer().listen(80), { handOver, drainGraceMs: 1_000 });
       await registry.serve('plain', createServer().listen(81));
-      const result = (await registry.stop({ timeoutMs })) as StopResult;
+      const result = await (registry.stop({ timeoutMs }) as Promise<FolkmootError | undefined>);
       expect([result?.code, result?.details]).toEqual([code, code && { service: 'web' }]);
     }),
   );
