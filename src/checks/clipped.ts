@@ -8,14 +8,13 @@ import { limits } from '../wire/limits.ts';
 /** Maximum size of a stored check output, in bytes of UTF-8. */
 const { checkOutputBytesMax } = limits;
 
-const encoder = new TextEncoder();
-
 /** Removes credentials from a text, and truncates it to `bytesMax` bytes without splitting a character. */
 export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
   // A UTF-16 unit needs at most three bytes in UTF-8. So a short text always fits, and there is no need to encode it.
   if (text.length * 3 <= bytesMax) return text;
-  return text.slice(0, encoder.encodeInto(text, new Uint8Array(bytesMax)).read);
+  // jsdom has no `TextEncoder`, so this module must not need one when it loads.
+  return text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytesMax)).read);
 }
 
 /** Appends as much of the end of `printed` to `remark` as fits into `bytesMax`. The end names the step that hangs. */

@@ -35,7 +35,7 @@ async function serveName(node) {
 }
 
 async function simulate() {
-  const cluster = await startCluster({ nodes: ['a', 'b'], seed: 1 }, serveName);
+  const cluster = await startCluster({ nodes: ['a', 'b'], seed: 1, trace: 'hash' }, serveName);
   await cluster.run(3_000);
   const answer = await cluster.call('a', async (registry) => {
     await timers.setTimeout(20_000);
