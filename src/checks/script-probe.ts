@@ -50,29 +50,30 @@ export async function runScriptProbe(
 ): Promise<CheckOutcome> {
   const [file = '', ...args] = probe.command;
   const output = new OutputTail(limits.checkOutputBytesMax);
-  const printed = (): string =>
-    withoutSecrets(fromWholeCharacter(output.bytes), secretsOf(probe), output.isCut);
+  const take = (piece: Buffer): void => output.push(piece);
   let pipe: OutputPipe | undefined;
+  const printed = (): string => {
+    pipe?.read();
+    return withoutSecrets(fromWholeCharacter(output.bytes), secretsOf(probe), output.isCut);
+  };
   const abort = (): void => aborted?.(printed());
   signal.addEventListener('abort', abort);
   try {
     signal.throwIfAborted();
-    pipe = await openOutputPipe(signal);
-    const start = (target: number | 'pipe'): ChildProcess => {
-      signal.throwIfAborted();
-      return spawn(file, args, {
-        cwd: probe.cwd,
-        env: { ...process.env, ...probe.env },
-        stdio: ['ignore', target, target],
-        ...ownGroup,
-      });
-    };
-    const child = pipe === undefined ? start('pipe') : pipe.withInput(start);
+    pipe = await openOutputPipe(take, signal);
+    signal.throwIfAborted();
+    const target = pipe?.input ?? 'pipe';
+    const child = spawn(file, args, {
+      cwd: probe.cwd,
+      env: { ...process.env, ...probe.env },
+      stdio: ['ignore', target, target],
+      ...ownGroup,
+    });
     if (child.pid === undefined) return notStarted(file, await whyNotStarted(child, probe));
     // At run time the streams of a child are sockets, although their TypeScript type does not say so.
-    const streams = pipe === undefined ? ([child.stdout, child.stderr] as Socket[]) : [pipe.output];
+    const streams = pipe === undefined ? ([child.stdout, child.stderr] as Socket[]) : [];
     for (const handle of [child, ...streams]) handle.unref();
-    for (const stream of streams) stream.on('data', (piece: Buffer) => output.push(piece));
+    for (const stream of streams) stream.on('data', take);
     const { code, killedBy } = await exitOf(child, streams, signal);
     if (killedBy !== null) return critical(`killed by ${killedBy}`, printed());
     return { status: statusOf(code), output: printed() };

@@ -1,60 +1,91 @@
 /**
  * Makes a pipe for the output of a child process. Node.js gives a child sockets, which Linux cannot open as
- * `/dev/stderr`, and it cannot make a pipe. So a shell makes one that leads to `cat`, and this process opens its other
- * end through `/proc`. That shell runs beside the child: as its parent, it would alter the child's environment.
+ * `/dev/stderr`, and it cannot make a pipe. So a shell makes one, and this process opens both ends through `/proc`. That
+ * shell then ends: as the child's parent, it would alter the child's environment.
  */
 
+import { Buffer } from 'node:buffer';
 import { spawn } from 'node:child_process';
-import { closeSync, constants, openSync } from 'node:fs';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-import { killGroup, ownGroup } from './process-group.ts';
+import { errorCode } from '../../utils/error-message.ts';
 
-export interface OutputPipe {
-  /** Emits what is written into the pipe. It closes when no process can write any more. */
-  readonly output: Socket;
-  /** Calls `use` with a descriptor of the pipe's input, and then closes that descriptor. Call it once. */
-  withInput<Result>(use: (descriptor: number) => Result): Result;
-  close(): void;
+/** The right side holds the pipe as descriptor 4, says its id in `/proc` on descriptor 3, and waits until that closes. */
+const makePipe =
+  ': | { exec 4<&0; read -r id rest </proc/self/stat && echo "$id" >&3 && read -r rest <&3; }';
+
+/** How often a silent pipe is read. A child only waits for that if it has filled the pipe. */
+const silentPollMs = 50;
+
+/** Linux lets a pipe grow to 16 pieces of this size. */
+const [pieceBytes, piecesMax] = [65_536, 16];
+
+/** The pipe is polled, because a worker thread would close the descriptor of a `Socket` once more at its end. */
+export class OutputPipe {
+  /** The descriptor to give to the child. */
+  readonly input: number;
+  readonly #output: number;
+  readonly #take: (piece: Buffer) => void;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(input: number, output: number, take: (piece: Buffer) => void) {
+    this.input = input;
+    this.#output = output;
+    this.#take = take;
+    this.#poll();
+  }
+
+  /** Passes on all that has been written so far, and returns whether there was anything. */
+  read(): boolean {
+    const buffer = Buffer.allocUnsafe(pieceBytes);
+    for (let pieces = 0; pieces < piecesMax; pieces += 1) {
+      const length = readReady(this.#output, buffer);
+      if (length === 0) return pieces > 0;
+      this.#take(buffer.subarray(0, length));
+    }
+    return true;
+  }
+
+  /** Call it once. */
+  close(): void {
+    clearTimeout(this.#timer);
+    closeSync(this.input);
+    closeSync(this.#output);
+  }
+
+  #poll(): void {
+    this.#timer = setTimeout(() => this.#poll(), this.read() ? 1 : silentPollMs);
+    this.#timer.unref();
+  }
 }
 
-/** The left side holds the pipe as descriptor 4, says its id in `/proc` on descriptor 3, and waits until that closes. */
-const makePipe = `[ -x /bin/cat ] &&
-{ exec 4>&1; read -r id rest </proc/self/stat && echo "$id" >&3 && read -r rest <&3; } | /bin/cat 3>&-`;
-
-/** Resolves with `undefined` on other systems than Linux, without a shell or `/proc`, and if `signal` aborts. */
-export async function openOutputPipe(signal: AbortSignal): Promise<OutputPipe | undefined> {
+/**
+ * `take` must copy what it keeps. Resolves with `undefined` on other systems than Linux, without a shell or `/proc`, and
+ * if `signal` aborts.
+ */
+export async function openOutputPipe(
+  take: (piece: Buffer) => void,
+  signal: AbortSignal,
+): Promise<OutputPipe | undefined> {
   if (process.platform !== 'linux') return undefined;
   const shell = spawn('/bin/sh', ['-c', makePipe], {
     cwd: '/',
     env: {},
-    stdio: ['ignore', 'pipe', 'ignore', 'pipe'],
-    ...ownGroup,
+    stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
   });
   shell.on('error', () => undefined);
   if (shell.pid === undefined) return undefined;
-  const [output, control] = [shell.stdio[1], shell.stdio[3]] as [Socket, Socket];
-  for (const handle of [shell, output, control]) handle.unref();
-  const close = (): void => {
-    // The id of a process that has ended may belong to another one.
-    if (shell.exitCode === null && shell.signalCode === null) killGroup(shell, 'SIGKILL');
-    output.destroy();
-    control.destroy();
-  };
-  const input = openInput(await firstLine(control, signal));
+  const control = shell.stdio[3] as Socket;
+  for (const handle of [shell, control]) handle.unref();
+  const id = await firstLine(control, signal);
+  const output = openEnd(id, constants.O_RDONLY | constants.O_NONBLOCK);
+  const input = output === undefined ? undefined : openEnd(id, constants.O_WRONLY);
   control.destroy();
-  if (input === undefined) return void close();
-  return {
-    output,
-    withInput: (use) => {
-      try {
-        return use(input);
-      } finally {
-        closeSync(input);
-      }
-    },
-    close,
-  };
+  if (output === undefined) return undefined;
+  if (input !== undefined) return new OutputPipe(input, output, take);
+  closeSync(output);
+  return undefined;
 }
 
 function firstLine(control: Socket, signal: AbortSignal): Promise<string | undefined> {
@@ -70,10 +101,19 @@ function firstLine(control: Socket, signal: AbortSignal): Promise<string | undef
   });
 }
 
-function openInput(id: string | undefined): number | undefined {
+function openEnd(id: string | undefined, flags: number): number | undefined {
   try {
-    return id === undefined ? undefined : openSync(`/proc/${id}/fd/4`, constants.O_WRONLY);
+    return id === undefined ? undefined : openSync(`/proc/${id}/fd/4`, flags);
   } catch {
     return undefined;
+  }
+}
+
+function readReady(descriptor: number, buffer: Buffer): number {
+  try {
+    return readSync(descriptor, buffer);
+  } catch (error) {
+    if (errorCode(error) === 'EAGAIN') return 0;
+    throw error;
   }
 }

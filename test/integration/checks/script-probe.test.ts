@@ -36,6 +36,14 @@ describe('a script check', () => {
     expect(await runScriptProbe(shell(text), never)).toEqual({ status: 'passing', output });
   });
 
+  it('keeps the output of each of many scripts that run at once', async () => {
+    const runs = Array.from({ length: 48 }, () =>
+      runScriptProbe(shell('echo full; exit 2'), new AbortController().signal),
+    );
+    const outputs = (await Promise.all(runs)).map(({ output }) => output);
+    expect(new Set(outputs)).toEqual(new Set(['full\n']));
+  });
+
   it('gets variables whose names a shell would drop', async () => {
     const probe = { ...node('console.log(process.env["db.host"])'), env: { 'db.host': 'one' } };
     expect((await runScriptProbe(probe, never)).output).toBe('one\n');
