@@ -20,11 +20,15 @@ export interface JournalEntry {
 export interface JournalOptions {
   /** Maximum number of entries to keep, at least 1. A full journal drops its oldest entry. */
   readonly journalEntriesMax?: number;
+  /** Returns what to add to the time of a new fact, whose clock is monotonic, to get the system's time. */
+  readonly correctionMs?: () => number;
 }
 
 /** Keeps the latest membership changes. Older changes are applied to the member list `base`, and then dropped. */
 export class Journal {
   readonly #entriesMax: number;
+  readonly #readCorrection: JournalOptions['correctionMs'];
+  #correctionMs = 0;
   /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
   readonly #ring: JournalEntry[] = [];
   #oldest = 0;
@@ -34,6 +38,7 @@ export class Journal {
 
   constructor(options: JournalOptions = {}) {
     this.#entriesMax = Math.max(1, options.journalEntriesMax ?? journalEntriesMaxDefault);
+    this.#readCorrection = options.correctionMs;
   }
 
   /** Index of the latest entry; 0 if the journal is still empty. */
@@ -48,6 +53,7 @@ export class Journal {
 
   /** The earliest time that you may pass to {@link Journal.at}; `undefined` if the journal has dropped no entries. */
   get baseAt(): number | undefined {
+    this.#followClock();
     return this.#baseAt;
   }
 
@@ -58,12 +64,14 @@ export class Journal {
 
   /** A copy of all entries, oldest first. */
   get entries(): readonly JournalEntry[] {
+    this.#followClock();
     return [...this.#ring.slice(this.#oldest), ...this.#ring.slice(0, this.#oldest)];
   }
 
   append(fact: Fact): JournalEntry {
+    this.#followClock();
     this.#lastIndex += 1;
-    const entry: JournalEntry = { index: this.#lastIndex, fact };
+    const entry: JournalEntry = { index: this.#lastIndex, fact: moved(fact, this.#correctionMs) };
     const dropped = this.#ring.length === this.#entriesMax ? this.#ring[this.#oldest] : undefined;
     if (dropped === undefined) {
       this.#ring.push(entry);
@@ -78,6 +86,7 @@ export class Journal {
 
   /** Returns the entries after `index`, oldest first. Entries that the journal has dropped are missing. */
   since(index: number): readonly JournalEntry[] {
+    this.#followClock();
     const wanted = Math.min(this.#ring.length, Math.max(0, this.#lastIndex - index));
     const from = this.#oldest - wanted;
     if (from >= 0) return this.#ring.slice(from, this.#oldest);
@@ -103,6 +112,29 @@ export class Journal {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);
     return replay(wanted, this.#base.values());
   }
+
+  /**
+   * If the system's time is set back, the facts move with it, or they would lie in the future. After a step forward
+   * they stay, because the machine may only have slept.
+   */
+  #followClock(): void {
+    const correctionMs = this.#readCorrection?.() ?? 0;
+    const stepMs = correctionMs - this.#correctionMs;
+    this.#correctionMs = correctionMs;
+    if (stepMs >= 0) return;
+    for (const [slot, { index, fact }] of this.#ring.entries()) {
+      this.#ring[slot] = { index, fact: moved(fact, stepMs) };
+    }
+    if (this.#baseAt !== undefined) this.#baseAt += stepMs;
+  }
+}
+
+function moved(fact: Fact, byMs: number): Fact {
+  if (byMs === 0) return fact;
+  // A spread would lose the fact's `toJSON`.
+  const properties = Object.getOwnPropertyDescriptors(fact);
+  const at = { ...properties.at, value: fact.at + byMs };
+  return Object.defineProperties({}, { ...properties, at }) as Fact;
 }
 
 /** Returns the member list that results from applying `entries` to the starting list `checkpointMembers`. */

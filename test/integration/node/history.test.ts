@@ -176,9 +176,10 @@ describe('after a correction of the system’s time', () => {
   it.each([3_600_000, -3_600_000])('by %i ms, new facts have the new time', async (byMs) => {
     await using nodes = new Nodes();
     const [a, b] = [await nodes.start('a'), await nodes.start('b')];
-    const [startedAt] = a.history({ name: 'a' }).map(({ fact }) => fact.at);
+    const [startedAt = 0] = a.history({ name: 'a' }).map(({ fact }) => fact.at);
     const { now } = Date;
     using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + byMs);
+    expect([...a.at(Date.now() + 1_000).keys()]).toEqual(['a']);
     const since = Date.now() - 1_000;
     await b.join([formatAddress(a.address)]);
     await seesStatus(a, 'b', 'alive');
@@ -187,7 +188,8 @@ describe('after a correction of the system’s time', () => {
     expect(times.length).toBeGreaterThan(0);
     expect(Math.max(...times)).toBeLessThan(Date.now() + 1_000);
     expect([since, Date.now() + 1_000].map((time) => a.at(time).has('b'))).toEqual([false, true]);
-    expect(a.history({ name: 'a' })[0]?.fact.at).toBe(startedAt);
+    // Earlier facts move only back, so that none lies in the future.
+    expect(a.history({ name: 'a' })[0]?.fact.at).toBeCloseTo(startedAt + Math.min(byMs, 0), -4);
     expect(JSON.stringify(a.history({ name: 'b' }))).toMatch(/"meta":"/);
   });
 });
