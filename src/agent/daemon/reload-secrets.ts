@@ -1,25 +1,30 @@
 /** The secrets in a reload. An operator changes one to revoke the old one, so a reload must not pass over it. */
 
-import { formatAddress } from '../../model/addresses/address.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { parseKey } from '../../node/options/option-values.ts';
 import { keysOf } from '../../node/options/options.ts';
-import { isOpenToOthers } from '../../ports/consul-http/access.ts';
 import { configKeys } from '../config/config-keys.ts';
 import type { ConfigName } from '../config/config-keys.ts';
 import type { Agent } from './agent.ts';
 import type { LoadedConfig } from './load-config.ts';
 
-/** @throws Error if other machines could then write without a token. */
+/**
+ * Replaces the tokens of the HTTP port, but takes none away: a missing one is often a secret that failed to arrive.
+ *
+ * @throws Error if a token is missing.
+ */
 export function applyTokens({ http }: Agent, { http: plan }: LoadedConfig): void {
   if (http === undefined || plan === undefined) return;
-  // The configuration was checked for its own address, but the port stays where it is until a restart.
-  const { address } = http.server;
-  if (isOpenToOthers(address, plan.consul)) {
-    const where = formatAddress(address);
-    throw new Error(`other machines reach ${where}, so it needs http_write_token until a restart.`);
-  }
-  http.setTokens(plan.consul);
+  const [before, wanted] = [http.tokens$.value, plan.consul];
+  http.tokens$.next({
+    readToken: wanted.readToken || before.readToken,
+    writeToken: wanted.writeToken || before.writeToken,
+  });
+  const missing = [
+    ...(before.readToken && !wanted.readToken ? [configKeys.httpReadToken.name] : []),
+    ...(before.writeToken && !wanted.writeToken ? [configKeys.httpWriteToken.name] : []),
+  ];
+  if (missing.length > 0) throw new Error(`${missing.join(', ')}. Only a restart removes a token.`);
 }
 
 /** Names the changed secrets that are not in force. */

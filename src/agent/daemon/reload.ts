@@ -34,7 +34,9 @@ export async function reload(
   };
   agent.log.setLevel(resolved.log.level);
   // First, so that a revoked token does not last while the services wait for the disk.
-  await attempt('The tokens of the HTTP port stay as they are', () => applyTokens(agent, resolved));
+  await attempt('A token is empty or gone, so the old one stays', () =>
+    applyTokens(agent, resolved),
+  );
   for (const text of unappliedSecrets(agent, resolved)) complain(text);
   await attempt('The gossip keys stay as they are', () => checkKeyringFile(agent, resolved));
   await attempt('The event handlers stay as they are', () => {

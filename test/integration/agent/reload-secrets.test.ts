@@ -52,8 +52,19 @@ describe.concurrent('a reload', () => {
     }
     expect(log).toContain('configuration reloaded');
 
-    expect(await port.reload({ http_write_token: 'w2' }, 'w1')).toBe('200');
+    expect(await port.reload({ http_read_token: 'r2', http_write_token: 'w2' }, 'w1')).toBe('200');
     expect([await port.write('w1'), await port.write('w2')]).toEqual([403, 200]);
+  });
+
+  it.each(['', undefined])('keeps a token that becomes %j, and applies the other', async (gone) => {
+    await using port = await startWith({ http_read_token: 'r1', http_write_token: 'w1' });
+    const read = async (token: string) => (await port.ask('GET', 'catalog/nodes', token)).status;
+    const withoutWrite = { http_read_token: 'r2', http_write_token: gone };
+    expect(await port.reload(withoutWrite, 'w1')).toMatch(/^500 .*http_write_token.*restart/);
+    expect([await port.write('r2'), await port.write('w1')]).toEqual([403, 200]);
+    const withoutRead = { http_read_token: gone, http_write_token: 'w1' };
+    expect(await port.reload(withoutRead, 'w1')).toMatch(/^500 .*http_read_token.*restart/);
+    expect([await read(''), await read('r1'), await read('r2')]).toEqual([401, 403, 200]);
   });
 
   it.each([
