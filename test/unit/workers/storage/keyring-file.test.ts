@@ -16,7 +16,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { keysBeingSaved } from '../../../../src/core/messaging/keyring.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { Keyring } from '../../../../src/wire/keyring.ts';
-import { keyringAccess } from '../../../../src/workers/storage/keyring-access.ts';
+import { fingerprintOf, keyringAccess } from '../../../../src/workers/storage/keyring-access.ts';
 import {
   keyringBytesMax,
   loadKeyringFile,
@@ -171,6 +171,18 @@ describe('a keyring with a file', () => {
     access.install(keyOf(16, 2));
     expect(await file.written).toContain('cannot be written');
     expect(access.list()).toHaveLength(2);
+  });
+
+  it('no longer counts on a start key that was removed, also if it is installed again', () => {
+    const [one, two] = [keyOf(16, 1), keyOf(16, 2)];
+    const access = keyringAccess(new Keyring([one]), undefined, [one]);
+    access.remove(one);
+    expect(access.wasStartedWith(fingerprintOf(one))).toBe(true);
+    access.install(two);
+    access.use(two);
+    access.remove(one);
+    access.install(one);
+    expect(access.wasStartedWith(fingerprintOf(one))).toBe(false);
   });
 
   it('has no file if it is given none', () => {
