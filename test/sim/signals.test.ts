@@ -92,7 +92,7 @@ it('the code 143 fails a run only without SIGTERM', async () => {
   const exit = (): never => process.exit(143);
   using cluster = await startCluster({ nodes: 2 }, () => void process.on('SIGTERM', exit));
   await cluster.stop('n1');
-  await expect(cluster.call('n2', exit)).rejects.toThrow('process.exit(143)');
+  await expect(cluster.call('n2', exit)).rejects.toThrow('it called process.exit(143)');
 });
 
 it('stopOnSignals stops and cleans up one server, and leaves no listener behind', async () => {
