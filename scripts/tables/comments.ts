@@ -33,6 +33,7 @@ export function commentsOf(path: string, name: string): ReadonlyMap<string, stri
 }
 
 function membersOf(node: ESTree.Node | null | undefined): readonly ESTree.Node[] {
+  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- only these few kinds of nodes have members
   switch (node?.type) {
     case 'ExportNamedDeclaration':
       return membersOf(node.declaration);

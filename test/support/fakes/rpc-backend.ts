@@ -6,5 +6,5 @@ import { NodeBackend } from '../../../src/ports/rpc/node-backend.ts';
 
 export function backendOf(node: FolkmootNode): RpcBackend {
   // The package's types and those of the source differ only in the brand of their error class.
-  return new NodeBackend(node as never) as never;
+  return new NodeBackend(node as never);
 }

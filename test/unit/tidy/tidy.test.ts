@@ -276,8 +276,9 @@ function folderOf({ path }: SourceFile): string {
 function mayImport(file: SourceFile, from: string, isType: boolean): boolean {
   const target = folderOf({ path: posix.join(posix.dirname(file.path), from), text: '' });
   const folder = folderOf(file);
-  const allowed = [...(foundation.includes(folder) ? [] : foundation), ...(layers[folder] ?? [])];
-  return (
-    target === folder || allowed.includes(target) || (isType && allowed.includes(`types:${target}`))
-  );
+  const allowed = new Set([
+    ...(foundation.includes(folder) ? [] : foundation),
+    ...(layers[folder] ?? []),
+  ]);
+  return target === folder || allowed.has(target) || (isType && allowed.has(`types:${target}`));
 }

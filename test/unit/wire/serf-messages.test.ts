@@ -239,13 +239,13 @@ describe('filters', () => {
   });
 
   it('match a byte of invalid UTF-8 as U+FFFD, as Go does', () => {
-    const self = { name: 'n', tags: new Map([['role', 'a\udcff\u{1f600}']]) };
+    const invalid = { name: 'n', tags: new Map([['role', 'a\udcff\u{1f600}']]) };
     const filter = codec.encodeFilter({
       kind: 'tag',
       tag: 'role',
       expression: '^a\ufffd\u{1f600}$',
     });
-    expect(codec.matchesFilters([filter], self)).toBe(true);
+    expect(codec.matchesFilters([filter], invalid)).toBe(true);
   });
 
   it('finish an expression that would take a backtracking engine years', () => {
