@@ -21,12 +21,14 @@ export class SourceGuard {
   readonly #options: SourceGuardOptions;
   #unrelatedSince: number | undefined;
   #hasWarned = false;
+  /** Once two mirrors have agreed, they have one source. If they differ later, a cut has divided that source. */
+  #hasAgreed = false;
 
   constructor(options: SourceGuardOptions) {
     this.#options = options;
   }
 
-  /** @throws FolkmootError `ERR_OPTION` if the `active` mirror has long had copies, but none of this source. */
+  /** @throws FolkmootError `ERR_OPTION` if the `active` mirror has long had copies, but never one of this source. */
   review(source: Snapshot, target: Snapshot, active: string | undefined, now: number): void {
     const { group, ttlMs, warn } = this.#options;
     const copies = this.#unrelatedCopies(source, target, active);
@@ -48,10 +50,12 @@ export class SourceGuard {
     { instances: target, outdated }: Snapshot,
     active: string | undefined,
   ): number | undefined {
-    if (active === this.#options.name || !hasSource(target, active)) return undefined;
+    if (this.#hasAgreed || active === this.#options.name || !hasSource(target, active))
+      return undefined;
     if (source.outdated !== '' || outdated !== '') return undefined;
     const copies = endpointsCopiedBy(target, active);
     const wanted = [...originalsToCopy(source.instances, target).keys()];
-    return wanted.length === 0 || wanted.some((key) => copies.has(key)) ? undefined : copies.size;
+    this.#hasAgreed = wanted.some((key) => copies.has(key));
+    return wanted.length === 0 || this.#hasAgreed ? undefined : copies.size;
   }
 }

@@ -271,12 +271,12 @@ describe('a standby in the default group', () => {
     expect([end.outcome, warnings]).toEqual([undefined, [expect.stringContaining('-group')]]);
   });
 
-  it('goes on if the two mirrors agree now and then', async () => {
+  it('goes on through a long cut of the source, once the two mirrors have agreed', async () => {
     const { source, end } = await start([original(1)], unrelated, derived);
-    for (const port of [9, 1, 9, 1, 9]) {
-      await vi.advanceTimersByTimeAsync(ttlMs / 2);
-      await source.set([original(port)]);
-    }
+    await vi.advanceTimersByTimeAsync(ttlMs / 2);
+    await source.set([original(1), original(9)]);
+    await source.set([original(1)]);
+    await vi.advanceTimersByTimeAsync(10 * ttlMs);
     expect(end.outcome).toBeUndefined();
   });
 
