@@ -89,4 +89,5 @@ it('a process exits with 1 after a signal if its handOver throws', async () => {
     process.kill(process.pid, 'SIGTERM');`);
   expect(code).toBe(1);
   expect(lines.join()).toContain('The handOver of log has failed');
+  expect(lines.join()).toContain('[cause]: Error: the peer refuses');
 });
