@@ -20,17 +20,23 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 /** Maximum time that a new observer waits for a member that is not ready yet. */
 const openMsMax = 60_000;
 
+/** How long the observer pauses after a member that is alone has answered. */
+const aloneRetryMs = 500;
+
+/** Applies a response. Returns `alone` if the member has restarted, and can speak only for itself so far. */
+type Apply = (observation: Observation) => 'complete' | 'alone';
+
 export class ObserverLink {
   /** The name of the member that the observer reads from; `undefined` while no member answers. */
   readonly source = new BehaviorSubject<string | undefined>(undefined);
   readonly #options: ResolvedObserverOptions;
-  readonly #apply: (observation: Observation) => void;
+  readonly #apply: Apply;
   readonly #closing = new AbortController();
   #portIndex = 0;
   #client: RpcClient | undefined;
   #cursor: ObserverCursor | null = null;
 
-  constructor(options: ResolvedObserverOptions, apply: (observation: Observation) => void) {
+  constructor(options: ResolvedObserverOptions, apply: Apply) {
     this.#options = options;
     this.#apply = apply;
   }
@@ -99,7 +105,13 @@ export class ObserverLink {
     const observation = decodeObservation(await this.#client.ask('folkmoot-observe', this.#cursor));
     const { cursor, member, hasRegistry } = observation;
     this.#cursor = cursor;
-    this.#apply(observation);
+    if (this.#apply(observation) === 'alone') {
+      // Another address may know the cluster. If not, the next full state keeps this member's own services current.
+      this.#lost(new Error('it has restarted, and is alone'));
+      await this.#turnToNext();
+      await pause(aloneRetryMs, undefined, { signal: this.#closing.signal });
+      return;
+    }
     if (this.source.value === member) return;
     if (!hasRegistry) {
       this.#options.log.warn(

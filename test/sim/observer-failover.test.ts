@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { createObserver } from '../../src/observer/index.ts';
 import { serveRpc } from '../../src/ports/rpc/index.ts';
+import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
 it('an observer that changes its source reports no join of a member that is still gone', async () => {
@@ -75,4 +76,45 @@ describe('an observer whose member restarts and knows nobody', () => {
     await cluster.run(25_000);
     expect([source(), new Set(gone)]).toEqual(['first', new Set(['second', 'third'])]);
   });
+});
+
+it('an observer follows its restarted member at once, and holds only the members that ran', async () => {
+  let starts = 0;
+  const cluster = await startCluster(
+    { nodes: ['first', 'running', 'left', 'failed', 'watcher'], join: false },
+    async (own) => {
+      const registry = await createRegistry(own);
+      const service = own.name === 'first' ? `start-${(starts += 1)}` : own.name;
+      await registry.register({ service, port: 80 });
+      await serveRpc(own, { listen: `${own.local.ip}:7373`, allowUnauthenticated: true });
+      return registry;
+    },
+  );
+  await cluster.call('first', (_, own) => own.join(['running', 'left', 'failed']));
+  await cluster.run(10_000);
+  const address = cluster.node('first').local.ip;
+  const observer = await cluster.call('watcher', () => createObserver({ address, logger: false }));
+  const members = () => [...observer.members.values()].map((one) => `${one.name} ${one.status}`);
+  const offered = () =>
+    ['start-1', 'start-2', 'later', 'running', 'left', 'failed'].filter(
+      (service) => observer.registry.resolve(service).length > 0,
+    );
+  await cluster.stop('left');
+  cluster.crash('failed');
+  await cluster.until(() => observer.members.get('failed')?.status === 'failed');
+  await cluster.stop('first');
+  cluster.crash('running');
+  cluster.restart('first');
+
+  await cluster.run(5_000);
+  expect(members().sort()).toEqual(['first alive', 'running alive']);
+  expect(offered()).toEqual(['start-2', 'running']);
+
+  await cluster.run(30_000);
+  await cluster.call('first', (registry) => registry.register({ service: 'later', port: 81 }));
+  await cluster.run(1_000);
+  expect(offered()).toEqual(['start-2', 'later', 'running']);
+
+  await cluster.run(60_000);
+  expect([members(), offered()]).toEqual([['first alive'], ['start-2', 'later']]);
 });
