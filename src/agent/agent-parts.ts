@@ -50,6 +50,8 @@ export interface EventHandlers {
   reload(specs: readonly string[]): void;
   /** Maps each event filter, such as `user:deploy`, to its script. The `stats` command shows this map. */
   byEvent(): ReadonlyMap<string, string>;
+  /** The events that {@link close} could leave unhandled: a script of theirs still waits, or could be killed. */
+  unfinished(): readonly AgentEvent[];
   /**
    * Stops accepting events, and waits briefly for running scripts. If a script timeout is configured, kills the scripts
    * that are still running after this wait. Never rejects.

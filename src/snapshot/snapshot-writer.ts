@@ -8,7 +8,7 @@ import { formatAddress, sameAddress } from '../model/addresses/address.ts';
 import type { Fact } from '../model/members/fact.ts';
 import type { Member } from '../model/members/member.ts';
 import { SnapshotFold } from './snapshot-fold.ts';
-import type { FoldOptions, SnapshotClocks } from './snapshot-fold.ts';
+import type { FoldOptions, MessageClocks, SnapshotClocks } from './snapshot-fold.ts';
 import { formatLine } from './snapshot-line.ts';
 import type { ClockKind, SnapshotRecord } from './snapshot-line.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
@@ -142,6 +142,19 @@ export class SnapshotWriter {
     if (this.#hasLeft) return;
     this.#record({ kind: 'leave' });
     this.#hasLeft = true;
+  }
+
+  /** Records each time of `to` that is earlier than in `state`, the state of the file. The last line of a clock counts. */
+  rewind(state: SnapshotState, to: MessageClocks): void {
+    const setBack = (kind: ClockKind, time: number): void =>
+      this.#record({ kind, time: Math.max(0, time) });
+    if (to.eventTime < state.eventTime) setBack('event-clock', to.eventTime);
+    if (to.queryTime < state.queryTime) setBack('query-clock', to.queryTime);
+    if (to.eventTime >= state.eventTimeAtLeave) return;
+    // This time counts only before a `leave` line, and that line resets the member clock.
+    setBack('event-clock', to.eventTime);
+    this.#record({ kind: 'leave' });
+    this.#record({ kind: 'clock', time: state.memberTime });
   }
 
   /** Returns all pending text, and clears it. */

@@ -367,6 +367,26 @@ describe('the shutdown', () => {
     expect(await on.out()).toBe('a\nend\n');
   });
 
+  it.each([
+    [0, [2, 3]],
+    [1_000_000, [1, 2, 3]],
+  ])(
+    'names the events that it would cut off, with a timeout of %i ms',
+    async (timeoutMs, times) => {
+      await using on = await stage(['user=true'], { timeoutMs });
+      const events = [1, 2, 3].map((time) => ({ ...userEventOf({ name: 'a' }), time }));
+      for (const event of events) on.handlers.handle(event);
+      expect(on.handlers.unfinished()).toEqual(times.map((time) => events[time - 1]));
+    },
+  );
+
+  it('names an event whose second script still waits', async () => {
+    await using on = await stage(['user=true', 'user=true']);
+    const event = userEventOf({ name: 'a' });
+    on.handlers.handle(event);
+    expect(on.handlers.unfinished()).toEqual([event]);
+  });
+
   const leaveOf = (name: string) =>
     ({ kind: 'member-leave', members: [memberOf({ name })] }) as const;
 

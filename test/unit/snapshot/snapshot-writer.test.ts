@@ -41,6 +41,23 @@ describe('the writer of a snapshot', () => {
     }
   });
 
+  it.each([
+    ['', 4, 2, { eventTime: 4, queryTime: 2, eventTimeAtLeave: 0 }],
+    ['', 20, Infinity, { eventTime: 9, queryTime: 5, eventTimeAtLeave: 0 }],
+    ['leave\nclock: 7\n', 4, 2, { eventTime: 0, queryTime: 0, eventTimeAtLeave: 4 }],
+    ['leave\nclock: 7\n', 20, 2, { eventTime: 0, queryTime: 0, eventTimeAtLeave: 9 }],
+  ])(
+    'sets clocks only back, in a file that ends with %j, to %d and %d',
+    (end, eventTime, queryTime, expected) => {
+      const file = `clock: 7\nevent-clock: 9\nquery-clock: 5\n${end}`;
+      const state = replaySnapshot(text.encode(file), replayOptions);
+      const writer = new SnapshotWriter(state, replayOptions);
+      writer.rewind(state, { eventTime, queryTime });
+      const after = replaySnapshot(text.encode(file + writer.take()), replayOptions);
+      expect(after).toMatchObject({ ...expected, memberTime: 7, left: state.left });
+    },
+  );
+
   it('writes nothing for suspicions, new tags and intents', () => {
     const writer = fresh();
     const facts: readonly Fact[] = [
