@@ -135,9 +135,12 @@ export class Copier {
   /** Writes or deregisters one copied service. Resolves to the reason for a failure, or to `undefined` on success. */
   async #writeOne(id: string): Promise<string | undefined> {
     const input = this.#wanted.get(id);
+    const registered = this.#registered.get(id);
+    // An update cannot change the service name, so such a copy is registered anew.
+    const isRenamed = registered !== undefined && registered.input.service !== input?.service;
     try {
       // Always finish a deregistration that has started. If the service is wanted again, register it afterwards.
-      if (input === undefined || this.#registered.get(id)?.pending === null)
+      if (input === undefined || isRenamed || registered?.pending === null)
         await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;

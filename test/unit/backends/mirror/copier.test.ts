@@ -53,6 +53,20 @@ it.each(['request', 'response'] as const)(
   },
 );
 
+it.each([undefined, 'request', 'response'] as const)(
+  'a copy follows its original to another service name (lost at first: %s)',
+  async (half) => {
+    const { services, link, keep } = mirror();
+    const renamed = { ...copy, service: 'db', port: 5432 };
+    await keep(copy);
+    link.loses = half;
+    await keep(renamed);
+    link.loses = undefined;
+    await keep(renamed);
+    expect([...services.values()]).toMatchObject([renamed]);
+  },
+);
+
 it('a mirror does not bring back a half deregistered copy when it stands by', async () => {
   const { services, link, copier, keep } = mirror();
   await keep(copy);
