@@ -17,8 +17,12 @@ export class OrphanSweeper {
   readonly #options: OrphanSweeperOptions;
   /** The mirrors that were seen in this group. Only their copies are known to come from this mirror's source. */
   readonly #peers = new Set<string>();
-  /** The ids of the copies whose removal was tried. One attempt is enough, because a copy also expires. */
-  #tried = new Set<string>();
+  /**
+   * The version of each listed copy whose removal was tried, by id. One attempt in each turn as the active mirror is
+   * enough, because a copy also expires.
+   */
+  #tried = new Map<string, number>();
+  #wasWorking = false;
   /** The copies to remove, with the most urgent one last. */
   #due: ServiceInstance[] = [];
   #running = 0;
@@ -31,9 +35,18 @@ export class OrphanSweeper {
   review(source: Snapshot | undefined, target: Snapshot, isWorking: boolean): void {
     const { group, removalsMax } = this.#options;
     for (const name of groupNames(target.instances, group)) this.#peers.add(name);
+    if (isWorking && !this.#wasWorking) this.#tried.clear();
+    this.#wasWorking = isWorking;
+    const listed = target.instances.filter((copy) => this.#isTried(copy));
+    this.#tried = new Map(listed.map(({ id, version }) => [id, version]));
     const isInCharge = isWorking && source !== undefined && target.outdated === '';
     this.#due = isInCharge ? this.#dueOf(source, target.instances) : [];
     while (this.#running < removalsMax && this.#due.length > 0) void this.#work(); // Never rejects.
+  }
+
+  /** Leaves out the copies that this mirror has removed, because the target can list them for a while longer. */
+  withoutRemoved(target: readonly ServiceInstance[]): readonly ServiceInstance[] {
+    return target.filter((copy) => !this.#isTried(copy));
   }
 
   /** Starts no further removal. */
@@ -41,10 +54,13 @@ export class OrphanSweeper {
     this.#due = [];
   }
 
+  /** A copy with another version was written again, by a mirror that was only frozen. */
+  #isTried({ id, version }: ServiceInstance): boolean {
+    return this.#tried.get(id) === version;
+  }
+
   #dueOf(source: Snapshot, target: readonly ServiceInstance[]): ServiceInstance[] {
-    const orphans = orphanedCopies(target);
-    this.#tried = new Set(orphans.map(({ id }) => id).filter((id) => this.#tried.has(id)));
-    const untried = orphans.filter(({ id }) => !this.#tried.has(id));
+    const untried = this.withoutRemoved(orphanedCopies(target));
     if (untried.length === 0) return [];
     const originals = originalsToCopy(source.instances, target);
     const written = endpointsCopiedBy(target, this.#options.name);
@@ -62,7 +78,7 @@ export class OrphanSweeper {
   async #work(): Promise<void> {
     this.#running += 1;
     for (let copy = this.#due.pop(); copy !== undefined; copy = this.#due.pop()) {
-      this.#tried.add(copy.id);
+      this.#tried.set(copy.id, copy.version);
       await this.#options.remove(copy).catch(() => undefined);
     }
     this.#running -= 1;

@@ -16,7 +16,14 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function instance(fields: object): ServiceInstance {
-  const usual = { service: 'web', node: 'a', address: '10.0.0.1', meta: {}, checks: [] };
+  const usual = {
+    service: 'web',
+    node: 'a',
+    address: '10.0.0.1',
+    version: 1,
+    meta: {},
+    checks: [],
+  };
   return { ...usual, mode: 'serving', status: 'passing', nodeStatus: 'alive', ...fields } as never;
 }
 
@@ -150,6 +157,45 @@ describe('a successor', () => {
     const { target, removed } = await start([original(1)], [me, candidate('far', 1, 'other')]);
     await target.set([me, copy('far', 9), ...running]);
     expect(removed).toEqual([]);
+  });
+});
+
+describe('a successor whose predecessor was only frozen', () => {
+  const thawed = [candidate('old', 1), me, copy('me', 1)];
+  async function thaw() {
+    const mirror = await start([original(1)], [me, copy('me', 1), copy('old', 1)]);
+    expect(mirror.removed).toEqual(['mirror-old/a/web-1']);
+    // The target still lists the removed copy.
+    await mirror.target.set([...thawed, copy('old', 1)]);
+    return mirror;
+  }
+
+  it('keeps its copy until the one that it removed has gone and is back', async () => {
+    const { target, copies } = await thaw();
+    await target.set(thawed);
+    expect(copies.size).toBe(1);
+    await target.set([...thawed, copy('old', 1)]);
+    expect(copies.size).toBe(0);
+  });
+
+  it('keeps its copy until the one that it removed has a new version', async () => {
+    const { target, copies } = await thaw();
+    expect(copies.size).toBe(1);
+    await target.set([...thawed, copy('old', 1, { version: 2 })]);
+    expect(copies.size).toBe(0);
+  });
+
+  it('keeps its copy for only a TTL if the removal never shows', async () => {
+    const { copies } = await thaw();
+    await vi.advanceTimersByTimeAsync(ttlMs);
+    expect(copies.size).toBe(0);
+  });
+
+  it('removes the same copy again at the next takeover', async () => {
+    const { source, target, removed } = await thaw();
+    await source.set([original(1, { status: 'critical' })]);
+    await target.set([me, copy('old', 1)]);
+    expect(removed).toEqual(['mirror-old/a/web-1', 'mirror-old/a/web-1']);
   });
 });
 
