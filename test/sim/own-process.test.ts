@@ -3,7 +3,9 @@
 import crypto from 'node:crypto';
 import { once } from 'node:events';
 import http from 'node:http';
+import os from 'node:os';
 import { promisify } from 'node:util';
+import { compileFunction } from 'node:vm';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
@@ -123,6 +125,16 @@ describe('random bytes', () => {
     expect(second?.value).toBe(first?.value);
   });
 
+  it("a package's pool stays real, because the test shares it, but its single values follow the seed", async () => {
+    const filename = '/app/node_modules/ids/index.js';
+    const fill = compileFunction('return crypto.getRandomValues(bytes)', ['crypto', 'bytes'], {
+      filename,
+    });
+    const draw = (size: number) => drawn(7, (): unknown => fill(crypto, new Uint8Array(size)));
+    expect(await draw(256)).not.toEqual(await draw(256));
+    expect(await draw(16)).toEqual(await draw(16));
+  });
+
   it("a test's mock decides", async () => {
     using _ = vi.spyOn(crypto, 'randomInt').mockImplementation(() => 4);
     expect(await drawn(1, () => crypto.randomInt(1_000))).toEqual([4, 4]);
@@ -137,4 +149,18 @@ it('process.uptime follows virtual time, and begins anew at a restart', async ()
   cluster.restart('n1');
   await cluster.settle();
   expect(cluster.apps.get('n1')).toBeCloseTo(0);
+});
+
+it.each<[string, object]>([
+  ['hostname', os],
+  ['uptime', process],
+  ['randomInt', crypto],
+  ['randomFillSync', crypto],
+])('a stub that the test has assigned to %s decides', async (key, target) => {
+  const real: unknown = Reflect.get(target, key);
+  onTestFinished(() => void Reflect.set(target, key, real));
+  Reflect.set(target, key, () => 'stub');
+  const call = () => (Reflect.get(target, key) as () => unknown)();
+  using cluster = await startCluster({ nodes: 1 }, call);
+  expect(cluster.apps.get('n1')).toBe('stub');
 });

@@ -238,3 +238,43 @@ it('realHosts must be a list of strings', async () => {
   const options = { nodes: 1, realHosts: 'localhost' as never };
   await expect(startCluster(options, () => undefined)).rejects.toThrow(/realHosts/);
 });
+
+describe('a replaced fetch', () => {
+  it('gets the arguments of a call to the outside unchanged, if it is a mock', async () => {
+    const url = `http://${host}:${(await realServer()).port}/`;
+    using mock = vi.spyOn(globalThis, 'fetch').mockResolvedValue(new Response());
+    using cluster = await startCluster({ nodes: 1 }, () => undefined);
+    await cluster.call('n1', () => Promise.all([fetch(url), fetch(url, { method: 'POST' })]));
+    expect(mock.mock.calls).toEqual([[url], [url, { method: 'POST' }]]);
+  });
+
+  it('reaches simulated servers and no real one, if it is a spy', async () => {
+    const { counts, port } = await realServer();
+    using _ = vi.spyOn(globalThis, 'fetch');
+    using cluster = await startCluster({ nodes: 2 }, () => {
+      createServer((_request, response) => response.end()).listen(80);
+    });
+    expect((await cluster.call('n1', () => fetch('http://n2/'))).status).toBe(200);
+    const called = cluster.call('n1', () => fetch(`http://${host}:${port}/`).catch(codeOf));
+    expect([await called, counts.connections]).toEqual(['ECONNREFUSED', 0]);
+  });
+
+  it('does not use a connection of the test, if it is a plain wrapper', async () => {
+    const { counts, port } = await realServer();
+    const real = fetch;
+    onTestFinished(() => void (globalThis.fetch = real));
+    globalThis.fetch = (input, init) => real(input, { ...init });
+    await (await fetch(`http://${host}:${port}/`)).text();
+    using cluster = await startCluster({ nodes: 1 }, () => undefined);
+    const called = cluster.call('n1', () => fetch(`http://${host}:${port}/`).catch(codeOf));
+    expect([await called, counts.requests]).toEqual(['ECONNREFUSED', 1]);
+  });
+});
+
+it.each(['0.0.0.0', '[::]'])('a server reaches its own port at %s', async (address) => {
+  using cluster = await startCluster({ nodes: 2 }, ({ name }) => {
+    createServer((_request, response) => response.end(name)).listen(80);
+  });
+  const ask = async () => (await fetch(`http://${address}/`)).text();
+  expect(await cluster.call('n2', ask)).toBe('n2');
+});

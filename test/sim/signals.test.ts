@@ -12,6 +12,14 @@ import { timelineOf } from '../support/simulation/timeline-of.ts';
 
 const statusOfN1 = (cluster: TestCluster<unknown>) => cluster.node('n2').members.get('n1')?.status;
 
+// The warning comes only once, so this test stands first.
+it('a listener that hangs gets a warning', async () => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  using cluster = await startCluster({ nodes: 1 }, () => void process.on('SIGTERM', () => null));
+  await cluster.stop('n1');
+  expect(warn.mock.calls[0]?.[0]).toContain('has not exited in time after SIGTERM');
+});
+
 it.each<[string, (cluster: TestCluster<void>) => Promise<void>]>([
   ['cluster.stop', (cluster) => cluster.stop('n1')],
   ['a schedule', (cluster) => cluster.play(Schedule.parse('2 servers; n1 stops; 8 s pass'))],
@@ -82,10 +90,17 @@ it('a listener that raises its signal again ends only its server', async () => {
 it.each<[string, () => unknown, string]>([
   ['throws', () => JSON.parse('{'), 'JSON'],
   ['exits with 1', () => process.exit(1), 'process.exit(1)'],
+  [
+    'leaves a watchdog',
+    () => setTimeout(() => process.exit(1), 10_000).unref(),
+    'so call process.exit(0)',
+  ],
+  ['sets an exit code', () => (process.exitCode = 3), 'it has set process.exitCode to 3'],
   ['kills its process', () => process.kill(process.pid, 9), 'its own pid and SIGKILL'],
 ])('a listener that %s fails the run', async (_, listener, text) => {
   using cluster = await startCluster({ nodes: 1 }, () => void process.on('SIGTERM', listener));
   await expect(cluster.stop('n1')).rejects.toThrow(text);
+  expect(process.exitCode).toBeUndefined();
 });
 
 it('the code 143 fails a run only without SIGTERM', async () => {

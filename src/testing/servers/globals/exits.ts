@@ -11,6 +11,7 @@ import { microtasksDone } from '../process/microtasks-done.ts';
 import { ProcessExit } from '../process/process-exit.ts';
 import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
 import type { VirtualProcess } from '../process/virtual-process.ts';
+import { warnOnce } from '../process/warn-once.ts';
 
 type Exit = (...args: unknown[]) => never;
 
@@ -22,6 +23,9 @@ const wrapped = Symbol.for('folkmoot.wrappedExit');
 
 /** The code with which a shell reports an end by SIGTERM. Many listeners of that signal exit with it. */
 const sigtermCode = 143;
+
+const watchdogHint =
+  ' after SIGTERM. If a timer with unref() did that: a simulated server does not end when its event loop is empty, so call process.exit(0) when the listener has finished';
 
 let guard: Exit | undefined;
 let waits = 0;
@@ -78,6 +82,18 @@ function virtualExit(before: Exit): Exit {
   };
 }
 
+/** Call this for a server that has not exited after SIGTERM. A real one may have ended with the code that it has set. */
+export function reportMissingExit({ world, exitCodeAtStart }: VirtualProcess): void {
+  const { exitCode } = process;
+  if (Number(exitCode ?? 0) !== 0 && exitCode !== exitCodeAtStart) {
+    process.exitCode = exitCodeAtStart;
+    return world.crashed(new Error(`it has set process.exitCode to ${exitCode}`));
+  }
+  warnOnce(
+    'A simulated server has not exited in time after SIGTERM, and was ended. Its listener hangs, or does not end with process.exit(0), which a simulated server needs.',
+  );
+}
+
 /** Throws, because the code after the call must not run. */
 export function endByExit(
   caller: VirtualProcess,
@@ -92,7 +108,8 @@ export function endByExit(
   const earlier = errorBeforeExit(caller);
   const isClean = code === 0 || (code === sigtermCode && caller.hasSigterm);
   if (earlier !== undefined) failRun(caller, earlier.error);
-  else if (!isClean) failRun(caller, new Error(`it called ${call}`));
+  else if (!isClean)
+    failRun(caller, new Error(`it called ${call}${caller.hasSigterm ? watchdogHint : ''}`));
   caller.exit();
   throw exit;
 }

@@ -44,6 +44,15 @@ export class VirtualTimer implements Disposable {
     return !this.#isOpen || this.#hasRung;
   }
 
+  /** A module may have stored the real `clearTimeout`. That sets this field to `null`, and leaves a destroyed timer alone. */
+  get _onTimeout(): (() => void) | null {
+    return this.#isOpen ? this.#call : null;
+  }
+
+  set _onTimeout(call: (() => void) | null) {
+    if (call === null) this.close();
+  }
+
   /** Whether the timer has been neither closed nor refreshed since it had this `arming`. */
   isDue(arming: number): boolean {
     return this.#isOpen && arming === this.arming;
