@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/registry/index.ts';
+import { encodeNote } from '../../src/registry/partitions/disk-note.ts';
 import { diskCluster } from './disk-cluster.ts';
 import type { DiskSetting } from './disk-cluster.ts';
 
@@ -67,6 +68,51 @@ describe('with three copies', () => {
     await cluster.run(30_000);
     await restart('a');
     expect(all.map((one) => holdersOf(one).sort().join(''))).toEqual(all.map(() => 'ac'));
+  });
+
+  it('the last server goes on when the others have stopped one by one, and they fetch nothing back', async () => {
+    const { cluster, all, at, stop } = await diskCluster({ nodes: abc, copies: 3 });
+    const states: string[] = [];
+    at('b').partitions.transition$.subscribe(({ to }) => states.push(to));
+    await stop('ab');
+    await cluster.run(20_000);
+    expect(states).toContain('dormant');
+    expect(states).not.toContain('acquiring');
+    expect(all.filter((one) => at('c').partitions.holds(one))).toEqual(all);
+  });
+
+  it('all disks resume after a server has slept through the hand-over of its whole group', async () => {
+    const setting = { nodes: [...abc, 'd'], copies: 3 };
+    const { cluster, stop, restart, write, expectKept } = await diskCluster(setting);
+    cluster.faults.pause('d', 60_000);
+    await cluster.run(30_000);
+    await stop('ca');
+    write('confirmed');
+    await cluster.run(45_000);
+    cluster.crash('d');
+    await restart('acd');
+    await cluster.run(20_000);
+    expectKept('confirmed', 3);
+  });
+
+  it('a copy resumes beside the one holder to which the rest of its group has handed over', async () => {
+    const nodes = [...abc, 'd'];
+    const setting: DiskSetting = { nodes, copies: 3 };
+    const { cluster, all, diskOf, restart, expectKept } = await diskCluster(setting);
+    for (const name of nodes) cluster.crash(name);
+    for (const one of all) {
+      for (const name of nodes) diskOf(name).set(one, new Set(name === 'b' ? ['confirmed'] : []));
+    }
+    const remembered: Record<string, string> = { a: 'ab', b: 'bd', c: 'bc', d: 'abcd' };
+    const memberOf = (name: string): string => JSON.stringify([name, 'log']);
+    setting.own = (name) => {
+      const groups = new Map(all.map((one) => [one, Array.from(remembered[name]!, memberOf)]));
+      const note = { member: memberOf(name), count: all.length, founders: undefined, groups };
+      return { note: encodeNote(note) };
+    };
+    await restart(nodes);
+    await cluster.run(10_000);
+    expectKept('confirmed', 3);
   });
 
   it('disks resume under new names', async () => {

@@ -80,6 +80,7 @@ class Stage {
       await this.#pass(waitMs);
       if (waitMs >= settledMs) this.#demandHolders();
     }
+    this.#demandAllCopies();
     for (const disk of this.#fleet.disks) this.#fleet.end(disk, 'crashed');
   }
 
@@ -169,6 +170,16 @@ class Stage {
       if (!running.some(meetsMost)) continue;
       this.outcome.counts.majorities += 1;
       this.#demandHolder(partition);
+    }
+  }
+
+  /** One holder is not enough for a quorum, so with all disks back, the owners must be able to fetch from it. */
+  #demandAllCopies(): void {
+    const needed = Math.min(this.#story.copies, this.#fleet.running.length);
+    for (const partition of all) {
+      const { length } = this.#holdersOf(partition);
+      if (length < needed)
+        this.outcome.needlessWaits.push(`at the end, partition ${partition} has ${length} holders`);
     }
   }
 

@@ -12,6 +12,12 @@ const allStop: Step = {
   self: { mode: 'draining' },
 };
 
+function noteWith(...others: string[]): string {
+  const group = [...others, 'me'].map((node) => JSON.stringify([node, 'log']));
+  const groups = new Map([[0, group]]);
+  return encodeNote({ member: group.at(-1), count: 1, founders: undefined, groups });
+}
+
 it.each<[string, copies: number, Step, group: string]>([
   ['keeps a member that is away', 4, { see: 'b held, c held' }, 'a b c me'],
   ['forgets it when it is replaced', 3, { see: 'b held, c held' }, 'b c me'],
@@ -37,14 +43,40 @@ it.each([
   ['a stored', 'acquiring (stored wanted):'],
   ['a stored remembering', 'held (held): acquire stored'],
 ])('after a restart beside "%s", a copy keeps its group: %s', async (see, expected) => {
-  const group = ['a', 'b', 'me'].map((node) => JSON.stringify([node, 'log']));
-  const groups = new Map([[0, group]]);
-  const before = encodeNote({ member: group[2], count: 1, founders: undefined, groups });
+  const before = noteWith('a', 'b');
   let note = before;
   const own = { note, saveNote: (text: string) => (note = text) };
   const { outcome } = await play([{ copies: 3, see, own }]);
   expect(outcome).toBe(expected);
   expect(note).toBe(before);
+});
+
+it.each([
+  ['a stored withB, b held minority remembering', 'held'],
+  ['a stored withB, b held minority', 'acquiring'],
+  ['a stored withB, b stored remembering', 'acquiring'],
+  ['a stored withB, b held minority remembering critical', 'acquiring'],
+  ['a stored withBAndE, b held minority remembering', 'acquiring'],
+  ['a stored, b held minority remembering', 'acquiring'],
+])(
+  'a holder speaks for a member that has gone on with it alone: "%s" is %s',
+  async (see, state) => {
+    const { server } = await play([{ copies: 3, see, own: { note: noteWith('a', 'b', 'c') } }]);
+    expect(server.partitions.stateOf(0)).toBe(state);
+  },
+);
+
+it('a member that has gone on only with a holder that has forgotten this disk does not count', async () => {
+  const see = 'a stored withB, b held minority, c stored remembering';
+  const { server } = await play([{ copies: 3, see, own: { note: noteWith('a', 'b', 'c') } }]);
+  expect(server.partitions.stateOf(0)).toBe('acquiring');
+});
+
+it('a copy publishes its whole group, also the members that are away', async () => {
+  const { server } = await play([
+    { copies: 3, see: 'a stored', own: { note: noteWith('a', 'b') } },
+  ]);
+  expect(server.claim?.groups.size).toBe(2);
 });
 
 it.each([
