@@ -24,7 +24,7 @@ it('the stop that takes last copies away says so, and the status names its serve
   setting.open = undefined;
   await cluster.run(30_000);
   for (const one of partitions) {
-    expect(status('a').partitions[one]?.reason).toContain('the last copy was on the disk of c');
+    expect(status('a').partitions[one]?.reason).toContain('bring back the disk of c, or');
   }
   await restart('cd');
   await cluster.run(5_000);

@@ -38,6 +38,49 @@ describe('a new cluster', () => {
   });
 });
 
+it.for([
+  { copies: 3, nodes: [...abc, 'd', 'e'] },
+  { copies: 2, nodes: abc },
+])(
+  'servers that plan a restart at each stop can be replaced under new names, with $copies copies',
+  async ({ copies, nodes }) => {
+    const { cluster, write, expectKept } = await diskCluster({ nodes, copies, count: 8 });
+    write('confirmed');
+    for (const name of nodes) {
+      cluster.add(`${name}2`);
+      await cluster.run(8_000);
+      const error = await cluster.call(name, async ({ partitions, registry }) => {
+        await partitions.planRestart({ withinMs: 60_000 });
+        return registry.stop();
+      });
+      expect(error).toBeUndefined();
+      await cluster.stop(name);
+      await cluster.run(3_000);
+    }
+    await cluster.run(70_000);
+    expectKept('confirmed', copies);
+  },
+);
+
+describe('a server with an unused disk', () => {
+  it('is ready only when the next server can be killed', async () => {
+    const setting: DiskSetting = { nodes: abc, copies: 3 };
+    const { cluster, write, expectKept } = await diskCluster(setting);
+    write('confirmed');
+    // These copies need no network, so a server would otherwise have finished before anybody misses the dead one.
+    setting.open = () => pause(1_000);
+    for (const name of abc) {
+      cluster.crash(name);
+      cluster.add(`${name}2`);
+      await cluster.until(() => {
+        const app = cluster.apps.get(`${name}2`);
+        return app !== undefined && readinessOf(app.registry).isReady;
+      });
+    }
+    expectKept('confirmed', 3);
+  });
+});
+
 describe('with three copies', () => {
   it('the last copy waits, names the others, and serves again when one returns', async () => {
     const { cluster, at, status, warnings, restart } = await diskCluster({ nodes: abc, copies: 3 });
