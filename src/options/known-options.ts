@@ -5,6 +5,7 @@ import { optionError } from './option-error.ts';
 
 /** Throws `ERR_OPTION` for an unknown option name. Without this check, a mistyped option would be silently ignored. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
+  refuseNull(group, input, known);
   refuseNonObject(group, input, known);
   for (const key of Object.keys(input)) {
     if (known.includes(key)) continue;
@@ -35,6 +36,7 @@ export function fieldsOf<Name extends string>(
  * lenient check for the options of another library.
  */
 export function refuseMistyped(input: object, known: readonly string[]): void {
+  refuseNull('', input, known);
   refuseNonObject('', input, known);
   for (const key of Object.keys(input).filter((name) => !known.includes(name))) {
     if (nearestText(key, known) !== undefined) refuseUnknown('', { [key]: undefined }, known);
@@ -53,16 +55,19 @@ export function refuseUnknownUnlessSignal(
 
 /** Throws `ERR_OPTION` for a value in the place of options, as in `node.stop(5000)`. */
 export function refuseNonObject(call: string, input: unknown, known: readonly string[]): void {
-  if (input === undefined || (typeof input === 'object' && input !== null)) return;
+  if (input === undefined || typeof input === 'object') return;
   const hint =
     typeof input === 'function' ? ' For the result, use await or .subscribe(callback).' : '';
   // A string can be a secret in the wrong place.
-  const shown = input === null ? input : `(a ${typeof input})`;
-  throw optionError(
-    call || 'options',
-    shown,
-    `Give an object with some of: ${known.join(', ')}.${hint}`,
-  );
+  throw optionError(call || 'options', `(a ${typeof input})`, `${giveObject(known)}${hint}`);
+}
+
+function refuseNull(call: string, input: unknown, known: readonly string[]): void {
+  if (input === null) throw optionError(call || 'options', input, giveObject(known));
+}
+
+function giveObject(known: readonly string[]): string {
+  return `Give an object with some of: ${known.join(', ')}.`;
 }
 
 /** Throws `ERR_OPTION` if a function that returns an observable was given a callback. */
