@@ -39,7 +39,10 @@ it.each([
     await cluster.run(30_000);
     expect(cluster.node('off').isReady).toBe(isReady);
 
-    await cluster.call('seed', (_, { keys }) => keys.install(oldKey).then(() => keys.use(oldKey)));
+    await cluster.call('seed', async (_, { keys }) => {
+      await keys.install(oldKey);
+      await keys.use(oldKey, { configured: true });
+    });
     await cluster.until(() => cluster.node('off').isReady, { withinMs: 300_000 });
   },
 );

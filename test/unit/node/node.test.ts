@@ -81,27 +81,14 @@ describe('options of a call', () => {
     ['forceLeave', (node) => node.forceLeave('b', { prune: 'false' } as never), 'prune'],
     ['nearest', (node) => node.nearest('web'), 'names'],
     ['recording', (node) => node.recording({ off: 'lost' } as never), 'recording.off'],
+    ['leave', (node) => node.leave({ timeoutMs: 5 } as never), 'leave.timeoutMs'],
+    ['setTags', (node) => node.setTags({}, { merge: true } as never), 'setTags.merge'],
+    ['nearest', (node) => node.nearest([], { to: 'b' } as never), 'nearest.to'],
   ])('are refused by name where they have no effect: %s', async (_name, call, option) => {
     const { node } = await fakeNode({ recorder: true });
     expect(await rejection(call(node))).toMatchObject({ code: 'ERR_OPTION', details: { option } });
     expect(node.state).toBe('alive');
   });
-
-  it.each<[string, (node: FolkmootNode) => Promise<unknown>, string]>([
-    ['leave', (node) => node.leave({ timeoutMs: 5 } as never), 'timeoutMs'],
-    ['setTags', (node) => node.setTags({}, { merge: true } as never), 'merge'],
-    ['nearest', (node) => node.nearest([], { to: 'b' } as never), 'to'],
-  ])(
-    'are named in a warning where the first release ignored them: %s',
-    async (call, run, option) => {
-      const [warn, nothing] = [vi.fn<NodeLogger['warn']>(), (): void => undefined];
-      const { node } = await fakeNode({
-        logger: { debug: nothing, info: nothing, warn, error: nothing },
-      });
-      await run(node);
-      expect(warn.mock.calls).toMatchObject([[{ call, ignored: [option] }, expect.any(String)]]);
-    },
-  );
 });
 
 describe('a join', () => {
