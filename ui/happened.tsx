@@ -66,7 +66,8 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
           {found.length === 0 && none}
           {fetched.length === historyMax &&
             `Only the latest ${countText(historyMax)} entries are loaded. `}
-          <HistoryStart at={value.beginsAt} now={now} />
+          {/* A tab can still have live entries that a full journal has dropped. */}
+          <HistoryStart at={Math.min(value.beginsAt, live[0]?.at ?? Infinity)} now={now} />
         </p>
       )}
     </>

@@ -147,7 +147,10 @@ export function TimeInput({ route, at, label }: TimeInputProps): JSX.Element {
   }, [at]);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    location.hash = linkWith(route, 'at', String(Date.parse(input.current?.value ?? '')));
+    const typed = Date.parse(input.current?.value ?? '');
+    // The field shows whole seconds, and the start of that second can lie before the change that a link has led to.
+    const isUnchanged = typed === Date.parse(localText(at));
+    location.hash = linkWith(route, 'at', String(isUnchanged ? at : typed));
   };
   // Without `max`, the year takes six digits before the cursor moves on.
   return (

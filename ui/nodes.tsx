@@ -35,7 +35,7 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
     <>
       <div class="bar">
         <h1 tabIndex={-1}>Nodes</h1>
-        <TimeInput route={route} at={openedAt} label="As they were at" />
+        <TimeInput route={route} at={openedAt} label="Go to the time" />
         <Search route={route} label="Search by name, address, tag or status" />
       </div>
       <Rows

@@ -38,7 +38,8 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
       !searched.has(one) ||
       checkedOf(one, cluster).some((part) => answers.get(placeOf(part))?.value === undefined),
   ).length;
-  const noMatch = unread === 0 ? 'No instance matches the search.' : '';
+  const scope = all.every(isTroubled) ? '' : ' It reads only the outputs of troubled instances.';
+  const noMatch = unread === 0 ? `No instance matches the search.${scope}` : '';
   return (
     <>
       <div class="bar">

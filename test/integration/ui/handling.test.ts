@@ -80,7 +80,7 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
   });
 
   it.skipIf(!hasLanguages)('takes a time on a 24-hour clock, and goes there on Enter', async () => {
-    await expectView('nodes', 'As they were at');
+    await expectView('nodes', 'Go to the time');
     const entries = Number(await page.evaluate('history.length'));
     for (const [minute, entriesAdded, focus] of [
       [58, 1, 'H1'],
@@ -144,7 +144,7 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
     await page.goto(`${lockedBase}/ui/#/nodes`);
     await page.locator('input').click();
     await page.keyboard.type('sésame\n');
-    await expectSeen(page, 'As they were at');
+    await expectSeen(page, 'Go to the time');
     expect(await focused()).toBe('Nodes');
   });
 

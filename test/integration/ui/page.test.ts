@@ -203,7 +203,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     const views = [
       ['services', '0 of 1'],
       ['services/ill', 'instances usable'],
-      ['nodes', 'As they were at'],
+      ['nodes', 'Go to the time'],
       ['nodes/n2', 'alive since'],
       ['history', 'It joined at'],
       ['map', 'Round trips from n1'],
@@ -260,7 +260,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     for (const [view, ...texts] of [
       ['services', 'new disk'],
       ['services/ill', 'build=abc'],
-      ['nodes', 'As they were at', 'new disk'],
+      ['nodes', 'Go to the time', 'new disk'],
       ['nodes/n2', 'alive since', 'new disk'],
       [`nodes?at=${Date.now()}`, 'Nodes at', 'same'],
       ['history', 'It joined at'],
@@ -279,6 +279,14 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await expectSeen(page, 'No instance matches the search.');
     await searchFor(page, 'onerror');
     await expectSeen(page, '0 of 1 passing', hostile);
+  });
+
+  it('says that the search leaves out the outputs of passing instances', async () => {
+    await using _ = await services.register('well', { port: 80 });
+    await page.goto(`${base}/ui/#/services/well`);
+    await expectSeen(page, '1 of 1 instances usable');
+    await searchFor(page, 'nowhere');
+    await expectSeen(page, 'It reads only the outputs of troubled instances.');
   });
 
   it('shows addresses on a telephone, and wraps a long one', async () => {
@@ -309,7 +317,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
   it('shows the nodes as they were at a time that is typed in', async () => {
     const before = await page.$eval('.steps li:last-child time', ({ dateTime }) => dateTime);
     await page.goto(`${base}/ui/#/nodes`);
-    await expectSeen(page, 'As they were at', 'n2');
+    await expectSeen(page, 'Go to the time', 'n2');
     // How a person types it depends on the language of the browser.
     await page.$eval(
       'input[type=datetime-local]',
@@ -329,6 +337,9 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await expectSeen(page, 'failed', 'n3', 'declared it failed', 'n3', 'It joined at');
     await page.click('.steps li a');
     await expectSeen(page, 'Nodes at', 'failed', 'n3', 'same');
+    const linked = await page.evaluate('location.hash');
+    await page.click('.time button');
+    expect(await page.evaluate('location.hash')).toBe(linked);
     await page.evaluate(`[...document.querySelectorAll('a')]
       .findLast((link) => link.textContent === 'Previous change').click()`);
     await expectSeen(page, 'Nodes at', 'changed since then', 'n3', 'failed');

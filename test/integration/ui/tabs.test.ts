@@ -212,7 +212,7 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
   });
 
   it('loads the page again when the agent has another release', async () => {
-    await expectView('nodes', 'As they were at');
+    await expectView('nodes', 'Go to the time');
     await page.evaluate(`{
       const { parse } = JSON;
       JSON.parse = (text) => ({ ...parse(text), release: '99.0.0' });
@@ -224,7 +224,7 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
     await browser.newPage();
     await page.bringToFront();
     await loaded;
-    await expectSeen(page, 'As they were at');
+    await expectSeen(page, 'Go to the time');
     expect(await textOf(page)).not.toContain('99.0.0');
   });
 });
