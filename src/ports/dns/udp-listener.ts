@@ -17,7 +17,7 @@ import { isLoopback } from '../../model/addresses/address.ts';
 import type { Address } from '../../model/addresses/address.ts';
 import { warnOfUsage } from '../../options/usage-warning.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
-import { listen } from '../../system/network/listen.ts';
+import { hasDualStackUdp, listen } from '../../system/network/listen.ts';
 
 /** Maximum number of addresses that get a socket of their own. The wildcard socket serves the others. */
 export const addressSocketsMax = 256;
@@ -58,7 +58,11 @@ export class UdpListener {
   async open(): Promise<void> {
     await this.#bind(this.#address.ip);
     await this.#scan();
-    if (isWildcard(this.#address.ip) && !canSharePort && hasRivalAddresses()) {
+    if (!isWildcard(this.#address.ip) || canSharePort) return;
+    if (!this.#isIpv4Only && !hasDualStackUdp()) {
+      await this.#bind(this.#address.ip === '::' ? '0.0.0.0' : '::');
+    }
+    if (hasRivalAddresses()) {
       warnOfUsage(
         'This machine has several addresses, and DNS answers over UDP may come from the wrong one. Let the DNS server listen on one address, or use Node.js 22.12 or later on Linux.',
       );
