@@ -71,7 +71,8 @@ function virtualExit(before: Exit): Exit {
     if (caller === undefined) return before.apply(this, args);
     const [code] = args;
     if (code !== undefined && code !== null) return endByExit(caller, Number(code));
-    const { exitCode = 0 } = process;
+    // `node --test` sets the code after any failed test.
+    const exitCode = process.exitCode === caller.exitCodeAtStart ? 0 : (process.exitCode ?? 0);
     // The next run must not inherit the code that this server has set.
     process.exitCode = caller.exitCodeAtStart;
     return endByExit(
