@@ -79,6 +79,26 @@ describe('a server with an unused disk', () => {
     }
     expectKept('confirmed', 3);
   });
+
+  it.for([0, 3_000])(
+    'is ready only when the others have replaced a server that died %i ms before its start',
+    async (gapMs) => {
+      const setting: DiskSetting = { nodes: abc, copies: 3, count: 16 };
+      const { cluster, write, expectKept } = await diskCluster(setting);
+      write('confirmed');
+      for (const name of abc) {
+        cluster.add(`${name}2`);
+        await cluster.until(() => {
+          const app = cluster.apps.get(`${name}2`);
+          return app !== undefined && readinessOf(app.registry).isReady;
+        });
+        cluster.crash(name);
+        await cluster.run(gapMs);
+      }
+      await cluster.run(30_000);
+      expectKept('confirmed', 3);
+    },
+  );
 });
 
 describe('with three copies', () => {
@@ -277,4 +297,16 @@ it('a disk without a note, on which only some partitions have a file, ends with 
     expect([status('a').counts['no-holder'], read('a', 3)]).toEqual([0, ['confirmed']]);
     cluster.crash('a');
   }
+});
+
+it('a server warns at its start if `stored` leaves out a partition that its note has', async () => {
+  const { cluster, diskOf, restart, warnings } = await diskCluster({ nodes: abc, copies: 3 });
+  cluster.crash('a');
+  await restart('a');
+  expect(warnings).toEqual([]);
+  cluster.crash('a');
+  diskOf('a').delete(3);
+  await restart('a');
+  const text = expect.stringContaining('list empty partitions too');
+  expect(warnings).toMatchObject([{ partitions: [3], text }]);
 });
