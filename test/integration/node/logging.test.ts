@@ -13,7 +13,8 @@ function start(body: string, logger = 'undefined') {
     const thread = new Promise((resolve) => process.once('worker', resolve));
     const node = await createNode({ bind: '127.0.0.1:0', logger: ${logger} });
     let count = 0;
-    const warn = () => node.setTags({}, { ['mistyped' + ++count]: true });
+    const { log } = node[Symbol.for('folkmoot.internals ' + import.meta.resolve('folkmoot').split('/dist/')[0])];
+    const warn = () => log.warn({}, 'line' + ++count);
     ${body}
     console.log(node.state);
     await node.shutdown();`;
@@ -26,13 +27,15 @@ describe('the default logger', () => {
   it('does not wait for a full pipe, and delivers its line later', async () => {
     const child = start(`
       console.error('x'.repeat(4_000_000));
-      for (let line = 0; line < 300; line++) void warn().catch(() => {});`);
+      for (let line = 0; line < 300; line++) warn();`);
     expect(String(await once(child.stdout, 'data'))).toBe('alive\n');
-    expect(await text(child.stderr)).toMatch(/x\n\{"level":40,.*mistyped1\b/);
+    expect(await text(child.stderr)).toMatch(/x\n\{"level":40,.*line1\b/);
   });
 
   it('survives a closed pipe', async () => {
-    const child = start('await warn(); await warn(); await warn();');
+    const child = start(
+      'for (const _ of [1, 2, 3]) await new Promise((turned) => setImmediate(turned, warn()));',
+    );
     child.stderr.destroy();
     expect(await Promise.all([text(child.stdout), once(child, 'exit')])).toEqual([
       'alive\n',
@@ -42,7 +45,7 @@ describe('the default logger', () => {
 
   it('gets its last lines out before an exit', async () => {
     const child = start('warn(); warn(); process.exit(1);');
-    expect(await text(child.stderr)).toMatch(/mistyped1.*\n.*mistyped2/);
+    expect(await text(child.stderr)).toMatch(/line1.*\n.*line2/);
   });
 });
 
@@ -51,10 +54,11 @@ it('a logger that throws does not stop the restart of the engine, and loses no w
     `const restarting = new Promise((resolve) => node.state$.subscribe((state) => state === 'restarting' && resolve()));
     await (await thread).terminate();
     await restarting;
-    await warn();`,
+    warn();
+    await node.setTags({});`,
     "Object.fromEntries(['debug', 'info', 'warn', 'error'].map((level) => [level, () => { throw new Error('closed'); }]))",
   );
   const [out, log] = await Promise.all([text(child.stdout), text(child.stderr)]);
   expect(out).toBe('alive\n');
-  expect(log).toContain('mistyped1');
+  expect(log).toContain('line1');
 });

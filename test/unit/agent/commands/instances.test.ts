@@ -39,16 +39,17 @@ interface Scene {
 }
 
 async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {}) {
-  const { outputs = async () => [result], columns, outdated = '', failed } = scene;
+  const { outputs = async () => [result], columns, outdated = '', failed = [] } = scene;
   const asked: string[] = [];
   // Only the test ends the time for fetching ages, so that a slow machine loses none.
   const deadline = new AbortController();
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal);
   onTestFinished(() => timeout.mockRestore());
-  const askOwner = (body: unknown): Promise<unknown> => {
+  const askOwner = async (body: unknown): Promise<unknown> => {
     const { node } = body as { node: string };
     asked.push(node);
-    return outputs(node);
+    const answer = await outputs(node);
+    return Array.isArray(answer) ? { outputs: answer } : answer;
   };
   const cli = await openCli({
     ...(columns && { terminal: { columns: () => columns, rows: () => 24, colour: false } }),
