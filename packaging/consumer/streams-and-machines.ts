@@ -11,7 +11,7 @@ import {
   nodeMachine,
   supervisionMachine,
 } from 'folkmoot/machines';
-import type { CheckOutcome, CheckRunInput, FactOf } from 'folkmoot/machines';
+import type { CheckOutcome, CheckRunInput, MemberFactKind } from 'folkmoot/machines';
 import { filter, firstValueFrom, from, map, merge, switchMap } from 'rxjs';
 import type { Observable } from 'rxjs';
 import { createActor, fromPromise, setup } from 'xstate';
@@ -74,9 +74,9 @@ createActor(freezeMachine);
 // @ts-expect-error An interval is a number.
 createActor(check, { input: { intervalMs: '1s' } });
 
-export const fact: FactOf<typeof memberMachine> = 'member-left';
+export const fact: MemberFactKind = 'member-left';
 // @ts-expect-error There is no such fact.
-export const noFact: FactOf<typeof memberMachine> = 'member-lost';
+export const noFact: MemberFactKind = 'member-lost';
 export const others = [
   memberMachine,
   nodeMachine,
