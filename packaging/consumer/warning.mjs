@@ -6,12 +6,18 @@ import { createNode } from 'folkmoot';
 
 if (process.argv[2] === 'warn') {
   const node = await createNode({ name: 'warner', bind: '127.0.0.1:0' });
-  await node.setTags({}, { colour: 'red' });
+  await new Promise((asked) => {
+    node.answer('colour', () => {
+      setImmediate(asked);
+      throw new Error('unknown');
+    });
+    node.query('colour');
+  });
   await node.shutdown();
 } else {
   const { stderr } = spawnSync(process.execPath, [process.argv[1], 'warn'], { encoding: 'utf8' });
-  const line = JSON.parse(stderr.split('\n').find((each) => each.includes('setTags')) ?? stderr);
+  const line = JSON.parse(stderr.split('\n').find((each) => each.includes('colour')) ?? stderr);
   assert.deepEqual(Object.keys(line).slice(0, 5), ['level', 'time', 'pid', 'hostname', 'name']);
-  assert.deepEqual([line.level, line.name, line.ignored], [40, 'folkmoot', ['colour']]);
+  assert.deepEqual([line.level, line.name, line.query], [40, 'folkmoot', 'colour']);
   console.log('whole');
 }
