@@ -45,6 +45,16 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
     },
   );
 
+  it('when a disk is lost after a hand-over to it, while the third server is down', async () => {
+    const steps = [
+      { kind: 'crash', node: 'n1' },
+      { kind: 'planned restart', server: 1 },
+      { kind: 'lose disk', server: 2 },
+    ] as const;
+    const story = { nodes: ['n1', 'n2', 'n3'], seed: 1, steps };
+    expect(await tellLogStory(story, { count: 6 })).toBeGreaterThan(0);
+  });
+
   it('when the server without seeds returns empty between two crashes', async () => {
     const schedule = Schedule.parse(`4 servers; n1 stops; 10 s pass; n1 starts again; n2 crashes;
       n3 crashes; 1 s pass (seed 797472008)`);
