@@ -17,11 +17,15 @@ export class Round {
     return this.#running.size === 0;
   }
 
-  /** Asks a holder again only if it has failed. Otherwise the retries for one full disk would fill the others. */
-  ask(holders) {
+  /**
+   * Asks a holder again only if it has failed, or if its answer `isOutdated`. Otherwise the retries for one full disk
+   * would fill the others.
+   */
+  ask(holders, isOutdated = () => false) {
     for (const holder of holders) {
       const name = processOf(holder);
-      if (!this.#running.has(name) && !this.#answers.has(name)) void this.#run(name, holder);
+      const isDue = !this.#answers.has(name) || isOutdated(this.#answers.get(name));
+      if (isDue && !this.#running.has(name)) void this.#run(name, holder);
     }
   }
 
