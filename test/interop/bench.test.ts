@@ -50,5 +50,5 @@ it.each([
 ])('the benchmark %s runs to its end', async (name, ...flags) => {
   const { stdout, stderr } = await bench(name, '--quick', ...flags);
   expect(stdout + stderr).not.toContain('broke off');
-  expect(stdout).toMatch(/\| [\d.,]+ \|/);
+  expect(stdout).toMatch(/\| [\d.,]+(?: \([\d.,–]+\))? \|/);
 });
