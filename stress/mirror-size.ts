@@ -87,10 +87,12 @@ export default stressScenario({
         active = next;
       }
       const { gaps } = copies;
-      // A few copies can be back before the server's start is noticed.
-      const lost = waitFor(() => copies.countOf(active) < instances, { deadlineMs });
-      await Promise.all([server.wipe(), lost]);
-      await measure('after the server has lost all data', active, () => allOf(active));
+      await server.wipe();
+      await measure('after the server has lost all data', active, async () => {
+        // The first reader keeps its list through an outage, and may never see the loss.
+        const restored = new Copies(crew.add(await server.connect()));
+        await waitFor(() => restored.countOf(active) === instances, { deadlineMs });
+      });
       active.signal('SIGINT');
       await waitFor(() => active.hasEnded && copies.size === 0, { deadlineMs });
 
