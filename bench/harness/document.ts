@@ -19,7 +19,7 @@ const introduction = `# Benchmarks
 Folkmoot detects a dead process and spreads an event much sooner than HashiCorp Serf. It starts more slowly, needs more memory, and spends more CPU time on joins and on streams of events. [Costs](../operations/COSTS.md) says why.
 
 \`\`\`sh
-npm run bench -- --page # measures and rewrites this page, in over two hours
+npm run bench -- --page # measures and rewrites this page, in about an hour
 npm run bench -- detection # runs one benchmark in all its sizes, and prints the result
 npm run bench -- --help # lists all benchmarks, also those that this page leaves out
 \`\`\`

@@ -26,7 +26,6 @@ export const consulPorts: Scenario = {
   title: "Consul's HTTP and DNS",
   about:
     'Here the Go agent is `consul agent -dev`. Sixteen clients ask for `health/service?passing` over HTTP, and then for SRV records over UDP, each for 2 s after a warm-up. "Change at a waiting client" is the time from a new status of a check to the answer of a blocking query at the same agent.',
-  published: { cases: /^10 /, figures: /^(HTTP|DNS)$|change/, repeats: 3 },
   kinds: ['go', 'folkmoot'],
   // During the load, the gossip port is pinged, and the agent probes five members. A probe is late if it gets no ack in time.
   figures: {

@@ -17,12 +17,6 @@ export const events: Scenario = {
   title: 'User events: spread',
   about:
     'The members take turns to emit sixty events of 64 bytes. "At all" is the time until every member has an event. An event counts as lost if a member still lacks it after 5 s.',
-  published: {
-    cases: /N = 30, lan/,
-    kinds: ['go', 'folkmoot'],
-    figures: /at all|lost/,
-    repeats: 3,
-  },
   kinds: ['go', 'folkmoot', 'mixed'],
   figures: {
     'at half, p50': delay,

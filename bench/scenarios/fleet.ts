@@ -60,21 +60,19 @@ const method = `Each of ${count} instances has ${workers} workers, and a request
 export const fleet = scenarioOf(badScenes, ['p99', 'p90', 'errors'], {
   name: 'fleet',
   title: 'Clients: an uneven fleet',
-  published: { repeats: 3 },
   about: `${method} In each column, one instance has a fault. In "429" and "503", it answers with that error at once. In "slow", it is 10 times slower. In "pausing", it pauses for 300 ms every 2 s. In "cold", it is new, starts 20 times slower, and warms up within 8 s. In "slow, 5/s", it is slow, and the contenders send only 5 requests a second.`,
 });
 
 export const fairness = scenarioOf(fairScenes, ['first instance', 'busiest instance', 'p99'], {
   name: 'fairness',
   title: 'Clients: fair shares',
-  published: { figures: /instance, (default|peak)|p99, (default|random)/, repeats: 3 },
   about: `The method is that of the uneven fleet. Each instance should get 20 % of the requests, except the canary, which is the first instance, is 10 times faster, and has a weight of 5 %. In "mixed", a tenth of the requests takes up to 1.5 s. In "recovered", the measurement begins 10 s after the first instance has stopped failing.`,
 });
 
 function scenarioOf(
   scenes: Readonly<Record<string, Scene>>,
   shown: readonly (keyof typeof measures)[],
-  words: Pick<Scenario, 'name' | 'title' | 'about' | 'published'>,
+  words: Pick<Scenario, 'name' | 'title' | 'about'>,
 ): Scenario {
   const cases = Object.keys(scenes).map((label): Case => ({ label, nodes: count, profile: 'lan' }));
   const figures = shown.flatMap((measure) =>

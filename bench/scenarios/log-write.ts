@@ -20,7 +20,6 @@ export const logWrite: Scenario = {
   title: 'A write to the partitioned log',
   about:
     '16 clients write records of 100 bytes. The CPU time of all three servers stands beside that of one plain server, which appends to an open file and calls `fsync`.',
-  published: { repeats: 3 },
   kinds: ['folkmoot'],
   figures: {
     log: { unit: 'µs', better: 'lower' },

@@ -19,7 +19,6 @@ export const partitions: Scenario = {
   title: 'Partitions',
   about:
     'One process places 4,096 [partitions](../reference/PARTITIONS.md) on 200 servers. Then each of 20 servers is left out in turn. "Moved / minimum" divides the copies that then move by the mean number of copies on one server, which any placement must move. Each time is the lower of the elapsed time and the CPU time of all threads.',
-  published: { figures: /holdersOf|later|fullest|mean/, repeats: 5 },
   kinds: ['folkmoot'],
   figures: {
     holdersOf: { unit: 'µs', better: 'lower' },

@@ -20,7 +20,6 @@ export const rpc: Scenario = {
   title: 'RPC: requests a second',
   about:
     'One client sends `members` or `stats` for 5 s, after a warm-up. "Pipelined" keeps 32 requests in flight, and the CPU time is that of the agent for one such request. "Bare Node" is a server that parses nothing and always sends the same bytes.',
-  published: { cases: /^30 /, repeats: 3 },
   kinds: ['go', 'folkmoot', 'bare'],
   figures: {
     pipelined: rate,
