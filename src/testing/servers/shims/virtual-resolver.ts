@@ -33,7 +33,11 @@ export function replaceQueries(globals: ReplacedProperties): void {
   if (channels === undefined) {
     const prototype = Object.getPrototypeOf(Reflect.get(new Resolver(), '_handle') ?? {}) as object;
     const isQuery = (key: string): boolean => key.startsWith('query') || key === 'getHostByAddr';
-    channels = { prototype, methods: Object.getOwnPropertyNames(prototype).filter(isQuery) };
+    // Bun does not let anybody replace its methods.
+    const methods = Object.entries(Object.getOwnPropertyDescriptors(prototype))
+      .filter(([key, { configurable }]) => isQuery(key) && configurable === true)
+      .map(([key]) => key);
+    channels = { prototype, methods };
   }
   for (const method of channels.methods) {
     globals.wrap(channels.prototype, method, (before: Send) => virtualQuery(method, before));
