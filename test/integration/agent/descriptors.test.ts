@@ -1,6 +1,7 @@
 /** An agent that has hardly a descriptor left, or none, whether its clients hold them or its own scripts. */
 // @module-tag long
 
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
@@ -11,7 +12,7 @@ import { connectRpc } from 'folkmoot/rpc';
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
-import { hasProc, loopbackName } from '../../support/machine/host.ts';
+import { hasPrlimit, hasProc, loopbackName } from '../../support/machine/host.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
@@ -44,6 +45,10 @@ function crowdAt(address: string): readonly Socket[] {
 }
 
 const isHeld = (socket: Socket): boolean => !socket.connecting && !socket.destroyed;
+
+function limitDescriptors({ pid }: FolkmootAgent, count: number): void {
+  execFileSync('prlimit', [`--pid=${pid}`, `--nofile=${count}:`]);
+}
 
 async function poorAgent(
   crew: Crew,
@@ -88,37 +93,43 @@ it.runIf(hasProc)(
   },
 );
 
-it('scripts and checks fail while there are no descriptors, the agent does not', async () => {
-  await using crew = new Crew();
-  using home = temporaryFolder();
-  const goOn = join(home.path, 'go-on');
-  // Scripts outlive their agent: these end with their folder at the latest, also when the test fails.
-  const isOver = `[ -e ${goOn} ] || [ ! -d ${home.path} ]`;
-  const waits = `[ "$SERF_USER_EVENT" = late ] || until ${isOver}; do sleep 0.2; done`;
-  const { agent, emit, webIs } = await poorAgent(crew, `${waits}; echo handled $SERF_USER_EVENT`);
-  // Each script that runs holds some, and takes those that a failed start has given back.
-  await waitFor(
-    async () => {
-      await emit('early');
-      return /Error invoking script .*EMFILE/.test(agent.text) && (await webIs('critical'));
-    },
-    { describe: 'no script can be started, and the check fails' },
-  );
-  agent.signal('SIGHUP');
-  // If a descriptor was free just then, it works.
-  await agent.says(/Failed to reload configs: .*too many open files|configuration reloaded/);
+it.runIf(hasPrlimit)(
+  'scripts and checks fail while there are no descriptors, the agent does not',
+  async () => {
+    await using crew = new Crew();
+    using home = temporaryFolder();
+    const goOn = join(home.path, 'go-on');
+    // Scripts outlive their agent: these end with their folder at the latest, also when the test fails.
+    const isOver = `[ -e ${goOn} ] || [ ! -d ${home.path} ]`;
+    const waits = `[ "$SERF_USER_EVENT" = late ] || until ${isOver}; do sleep 0.2; done`;
+    const { agent, emit, webIs } = await poorAgent(crew, `${waits}; echo handled $SERF_USER_EVENT`);
+    // Each script that runs holds some.
+    await waitFor(
+      async () => {
+        await emit('early');
+        return /Error invoking script .*EMFILE/.test(agent.text);
+      },
+      { describe: 'no script can be started' },
+    );
+    // What is too little for a handler can be enough for a check. So leave only the three standard streams.
+    limitDescriptors(agent, 3);
+    await waitFor(() => webIs('critical'), { describe: 'the check fails' });
+    agent.signal('SIGHUP');
+    await agent.says(/Failed to reload configs: .*too many open files/);
 
-  await writeFile(goOn, '');
-  await agent.says('handled early');
-  await waitFor(
-    async () => {
-      await emit('late');
-      return agent.text.includes('handled late');
-    },
-    { describe: 'a script runs again' },
-  );
-  await waitFor(() => webIs('passing'), { describe: 'the check passes again' });
-  // Gossip has gone on in the same thread.
-  expect(agent.text).not.toContain('worker thread died');
-  expect((await agent.view())['poor']).toMatchObject({ status: 'alive' });
-});
+    limitDescriptors(agent, descriptorsMax);
+    await writeFile(goOn, '');
+    await agent.says('handled early');
+    await waitFor(
+      async () => {
+        await emit('late');
+        return agent.text.includes('handled late');
+      },
+      { describe: 'a script runs again' },
+    );
+    await waitFor(() => webIs('passing'), { describe: 'the check passes again' });
+    // Gossip has gone on in the same thread.
+    expect(agent.text).not.toContain('worker thread died');
+    expect((await agent.view())['poor']).toMatchObject({ status: 'alive' });
+  },
+);

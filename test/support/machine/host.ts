@@ -15,6 +15,9 @@ export const hasTerminals = succeeds('script', '--version');
 /** Whether `logger` is that of util-linux, which reads a priority from each line. */
 export const hasPriorityLogger = succeeds('logger', '--prio-prefix', '--version');
 
+/** Whether `prlimit` can change the limits of a running process. */
+export const hasPrlimit = succeeds('prlimit', '--version');
+
 /** Whether a server can listen on 127.0.0.2. macOS has only 127.0.0.1. */
 export const hasLoopbackRange = probed('127.0.0.2', await canListenOn('127.0.0.2'));
 
