@@ -99,6 +99,21 @@ describe('a server with an unused disk', () => {
       expectKept('confirmed', 3);
     },
   );
+
+  it.for([
+    { how: 'fails', open: () => Promise.reject(new Error('the disk is full')) },
+    { how: 'hangs', open: (signal: AbortSignal) => pause(86_400_000, undefined, { signal }) },
+  ])('becomes ready although another owner $how to replace a copy', async ({ open }) => {
+    const setting: DiskSetting = { nodes: [...abc, 'd'], copies: 3, count: 32 };
+    const { cluster, at, all, holdersOf } = await diskCluster(setting);
+    setting.open = (name, signal) => (name === 'b' ? open(signal) : undefined);
+    cluster.crash('a');
+    cluster.add('e');
+    await cluster.until(() => cluster.apps.has('e') && readinessOf(at('e').registry).isReady, {
+      withinMs: 90_000,
+    });
+    expect(all.some((partition) => holdersOf(partition).length < 3)).toBe(true);
+  });
 });
 
 describe('with three copies', () => {
