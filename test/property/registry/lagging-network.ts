@@ -7,6 +7,8 @@ interface Reader {
   readonly server: Server;
   readonly lagMs: number;
   readonly records: Map<string, ServiceInstance>;
+  /** The last records of the servers that have failed. */
+  readonly failed: Map<string, ServiceInstance>;
 }
 
 /** A silent server is suspected after half of this time. */
@@ -29,7 +31,7 @@ export class LaggingNetwork {
 
   join(server: Server, lagMs: number): void {
     const { node } = server.instance;
-    this.#readers.set(node, { server, lagMs, records: new Map() });
+    this.#readers.set(node, { server, lagMs, records: new Map(), failed: new Map() });
     server.onPublish = () => this.#publish(server);
     for (const reader of this.#readers.values()) this.#publish(reader.server);
   }
@@ -52,9 +54,17 @@ export class LaggingNetwork {
     for (const [name, reader] of this.#readers) {
       this.#publish(reader.server);
       for (const other of this.#readers.keys()) {
-        if (this.reach(name, other) === undefined) this.#fail(reader, other, detectionMs);
+        const speaker = this.reach(name, other);
+        if (speaker === undefined) this.#fail(reader, other, detectionMs);
+        else this.#revive(reader, speaker);
       }
     }
+  }
+
+  /** Gossip says that a server is back before its new record arrives. */
+  #revive(reader: Reader, { instance: { node, epoch } }: Server): void {
+    const last = reader.failed.get(node);
+    if (last?.epoch === epoch && !reader.records.has(node)) this.#show(reader, node, last);
   }
 
   #publish({ instance }: Server): void {
@@ -72,7 +82,9 @@ export class LaggingNetwork {
       const suspect = { ...last, nodeStatus: 'suspect' } as const;
       this.#show(reader, node, suspect);
       this.#time.after(afterMs / 2, () => {
-        if (reader.records.get(node) === suspect) this.#show(reader, node, undefined);
+        if (reader.records.get(node) !== suspect) return;
+        reader.failed.set(node, { ...last, nodeStatus: 'alive' });
+        this.#show(reader, node, undefined);
       });
     });
   }

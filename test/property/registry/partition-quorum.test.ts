@@ -120,6 +120,87 @@ const safetyStories: readonly QuorumStory[] = [
       ['start all', 333, settledMs],
     ],
   },
+  // A replaced copy that returns as a holder joins the group only after a sync.
+  {
+    copies: 3,
+    spare: 4,
+    copyMs: 50,
+    lagsMs: [50, 300, 300],
+    steps: [
+      ['cut', 81, 12000],
+      ['cut', 245, settledMs],
+      ['cut', 296, settledMs],
+      ['cut', 297, 4000],
+    ],
+  },
+  // The answers of holders outside the group come on top of a quorum.
+  {
+    copies: 3,
+    spare: 4,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['cut', 488, settledMs],
+      ['cut', 68, 4000],
+      ['cut', 86, 1000],
+    ],
+  },
+  // Two lone holders of different groups are no quorum.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [300],
+    steps: [
+      ['cut', 337, 17000],
+      ['cut', 7, 300],
+      ['cut', 72, 4000],
+      ['cut', 214, 17000],
+      ['cut', 117, settledMs],
+      ['cut', 153, 12000],
+    ],
+  },
+  // A leaver that has not synced stays in the group.
+  {
+    copies: 3,
+    spare: 4,
+    copyMs: 50,
+    lagsMs: [50],
+    steps: [
+      ['remove', 135, settledMs],
+      ['cut', 393, 4000],
+      ['remove', 140, 4000],
+      ['cut', 378, 12000],
+      ['cut', 290, 1000],
+      ['cut', 341, settledMs],
+    ],
+  },
+  // No new copy is made from a holder that lacks most of its group.
+  {
+    copies: 3,
+    spare: 3,
+    copyMs: 50,
+    lagsMs: [50, 300, 300],
+    steps: [
+      ['cut', 43, 4000],
+      ['cut', 484, settledMs],
+      ['cut', 298, 4000],
+      ['cut', 209, settledMs],
+    ],
+  },
+  // A copy does not resume on the old record of a server that has just returned.
+  {
+    copies: 3,
+    spare: 3,
+    copyMs: 50,
+    lagsMs: [300, 50],
+    steps: [
+      ['cut', 240, 4000],
+      ['cut', 287, 300],
+      ['cut', 120, settledMs],
+      ['cut', 430, 4000],
+    ],
+  },
 ];
 
 /** In each of these, a partition waits without need if one rule is taken out. */

@@ -34,8 +34,19 @@ it.each<[string, copies: number, Step, group: string]>([
 ])('the group of a copy %s', async (_, copies, step, group) => {
   let note = '';
   const own = { stored: [], saveNote: (text: string) => (note = text) };
-  const see = ['a held', 'b held', 'c held'].slice(0, copies - 1).join(', ');
+  const see = `a held, b held, c ${copies === 4 ? 'held' : 'wanted'}`;
   await play([{ copies, see, own }, step]);
+  expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember).join(' ')).toBe(group);
+});
+
+it.each<[Step, group: string]>([
+  [{ see: 'a held, b held, c held', sync: 'hangs' }, 'a b me'],
+  [{ see: 'a held, b held unsynced, c held' }, 'a b me'],
+  [{ see: 'a held, b held, c held' }, 'a b c me'],
+])('one that appears as a holder joins the group when all have synced: %j', async (step, group) => {
+  let note = '';
+  const own = { stored: [], saveNote: (text: string) => (note = text) };
+  await play([{ copies: 3, see: 'a held, b held', own }, step]);
   expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember).join(' ')).toBe(group);
 });
 
