@@ -111,7 +111,7 @@ it.runIf(hasPrlimit)(
       },
       { describe: 'no script can be started' },
     );
-    // What is too little for a handler can be enough for a check. So leave only the three standard streams.
+    // A check needs fewer descriptors than a handler, so the limit leaves only the three standard streams.
     limitDescriptors(agent, 3);
     await waitFor(() => webIs('critical'), { describe: 'the check fails' });
     agent.signal('SIGHUP');
