@@ -12,6 +12,7 @@ export interface FleetOptions {
   readonly copyMs: number;
   /** How late each server hears of the others. The list repeats. */
   readonly lagsMs: readonly number[];
+  readonly detectionMs?: number;
 }
 
 export interface Disk {
@@ -28,7 +29,7 @@ const syncMs = 100;
 
 export class DiskFleet {
   readonly time = new Time();
-  readonly network = new LaggingNetwork(this.time);
+  readonly network: LaggingNetwork;
   readonly disks: Disk[] = [];
   /** When a server last began or ceased to hold a partition. */
   changedAt = 0;
@@ -37,6 +38,7 @@ export class DiskFleet {
 
   constructor(options: FleetOptions) {
     this.#options = options;
+    this.network = new LaggingNetwork(this.time, options.detectionMs);
   }
 
   get running(): (Disk & { server: Server })[] {

@@ -11,15 +11,15 @@ interface Reader {
   readonly failed: Map<string, ServiceInstance>;
 }
 
-/** A silent server is suspected after half of this time. */
-export const detectionMs = 5_000;
-
 export class LaggingNetwork {
+  /** A silent server has failed after this time, and is suspected after half of it. */
+  readonly detectionMs: number;
   readonly #time: Time;
   readonly #readers = new Map<string, Reader>();
   #behindCut: readonly string[] = [];
 
-  constructor(time: Time) {
+  constructor(time: Time, detectionMs = 5_000) {
+    this.detectionMs = detectionMs;
     this.#time = time;
   }
 
@@ -44,7 +44,7 @@ export class LaggingNetwork {
     for (const [name, reader] of this.#readers) {
       if (this.reach(node, name) === undefined) continue;
       if (how === 'left') this.#time.after(reader.lagMs, () => this.#show(reader, node, undefined));
-      else this.#fail(reader, node, how === 'crashed' ? reader.lagMs : detectionMs);
+      else this.#fail(reader, node, how === 'crashed' ? reader.lagMs : this.detectionMs);
     }
   }
 
@@ -55,7 +55,7 @@ export class LaggingNetwork {
       this.#publish(reader.server);
       for (const other of this.#readers.keys()) {
         const speaker = this.reach(name, other);
-        if (speaker === undefined) this.#fail(reader, other, detectionMs);
+        if (speaker === undefined) this.#fail(reader, other, this.detectionMs);
         else this.#revive(reader, speaker);
       }
     }

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { play } from '../../unit/registry/partitions/scene.ts';
 import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
 import type { Outcome, QuorumStory } from './quorum-story.ts';
 
@@ -18,6 +19,7 @@ const stories = fc.record({
   spare: fc.nat(2),
   copyMs: fc.constantFrom(50, 2_500),
   lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
+  detectionMs: fc.constantFrom(5_000, 8_000),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 });
 
@@ -133,18 +135,6 @@ const safetyStories: readonly QuorumStory[] = [
       ['cut', 297, 4000],
     ],
   },
-  // The answers of holders outside the group come on top of a quorum.
-  {
-    copies: 3,
-    spare: 4,
-    copyMs: 50,
-    lagsMs: [1],
-    steps: [
-      ['cut', 488, settledMs],
-      ['cut', 68, 4000],
-      ['cut', 86, 1000],
-    ],
-  },
   // Two lone holders of different groups are no quorum.
   {
     copies: 3,
@@ -162,30 +152,30 @@ const safetyStories: readonly QuorumStory[] = [
   },
   // A leaver that has not synced stays in the group.
   {
-    copies: 3,
-    spare: 4,
+    copies: 5,
+    spare: 1,
     copyMs: 50,
-    lagsMs: [50],
+    lagsMs: [1],
+    detectionMs: 8_000,
     steps: [
-      ['remove', 135, settledMs],
-      ['cut', 393, 4000],
-      ['remove', 140, 4000],
-      ['cut', 378, 12000],
-      ['cut', 290, 1000],
-      ['cut', 341, settledMs],
+      ['power loss', 338, 4_000],
+      ['cut', 411, 4_000],
+      ['remove', 305, 12_000],
+      ['remove', 197, settledMs],
+      ['start under a new name', 317, settledMs],
+      ['start under a new name', 84, 4_000],
     ],
   },
   // No new copy is made from a holder that lacks most of its group.
   {
-    copies: 3,
-    spare: 3,
+    copies: 5,
+    spare: 4,
     copyMs: 50,
-    lagsMs: [50, 300, 300],
+    lagsMs: [1, 300],
+    detectionMs: 8_000,
     steps: [
-      ['cut', 43, 4000],
-      ['cut', 484, settledMs],
-      ['cut', 298, 4000],
-      ['cut', 209, settledMs],
+      ['cut', 83, settledMs],
+      ['cut', 46, 8_000],
     ],
   },
   // A copy does not resume on the old record of a server that has just returned.
@@ -199,6 +189,32 @@ const safetyStories: readonly QuorumStory[] = [
       ['cut', 287, 300],
       ['cut', 120, settledMs],
       ['cut', 430, 4000],
+    ],
+  },
+  // No new copy is made from a holder that is back from a cut, and has yet to notice the next one.
+  {
+    copies: 3,
+    spare: 3,
+    copyMs: 50,
+    lagsMs: [50],
+    steps: [
+      ['cut', 501, 12_000],
+      ['cut', 436, 4_000],
+      ['cut', 277, 300],
+      ['cut', 458, 17_000],
+      ['cut', 491, settledMs],
+    ],
+  },
+  // The same, if all the sources are back from a cut.
+  {
+    copies: 3,
+    spare: 4,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['cut', 488, settledMs],
+      ['cut', 68, 4_000],
+      ['cut', 86, 12_000],
     ],
   },
 ];
@@ -276,4 +292,23 @@ describe('under crashes, power losses, cuts, new names, planned restarts, and ad
     const { majorities, allowedStops } = await assertNone('needlessWaits', livenessStories);
     expectOverall(() => expect([majorities > 500, allowedStops > 10]).toEqual([true, true]));
   });
+});
+
+it('a quorum has most of the group, even if all holders outside the group answer', async () => {
+  const held = (names: readonly string[]) => names.map((name) => `${name} held`).join(', ');
+  const property = fc.asyncProperty(
+    fc.subarray(['a', 'b', 'c', 'd'], { minLength: 2 }),
+    fc.nat(2),
+    fc.subarray(['x', 'y', 'z']),
+    async (others, lost, strangers) => {
+      const copies = others.length + 1;
+      const left = others.slice(Math.min(lost, Math.floor((copies - 1) / 2)));
+      const { server } = await play([
+        { copies, see: held(others), own: { stored: [] } },
+        { see: held([...left, ...strangers]), sync: 'hangs' },
+      ]);
+      expect(server.partitions.quorumOf(0) - strangers.length).toBeGreaterThan(copies / 2);
+    },
+  );
+  await fc.assert(property, { numRuns: cases(100) });
 });

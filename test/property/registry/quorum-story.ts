@@ -2,7 +2,6 @@
 
 import { DiskFleet } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
-import { detectionMs } from './lagging-network.ts';
 
 export const actions = [
   'crash',
@@ -145,7 +144,7 @@ class Stage {
 
   async #stopIfAllowed(pick: number): Promise<void> {
     // As the manual says, the answer lags behind a fault.
-    await this.#pass(detectionMs + 1_000);
+    await this.#pass(this.#fleet.network.detectionMs + 1_000);
     const { running } = this.#fleet;
     const disk = running[pick % running.length];
     const servers = disk?.server.partitions.status()?.servers ?? [];
