@@ -2,7 +2,7 @@
 
 import { formatGoDuration } from '../../options/go-duration.ts';
 import { isObject } from '../../utils/is-object.ts';
-import { durationAt, fieldName, fieldsOf } from '../../ports/consul-http/body-fields.ts';
+import { durationAt, fieldName, fieldsOf, givenKeys } from '../../ports/consul-http/body-fields.ts';
 import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
 
 type Definition = Readonly<Record<string, unknown>>;
@@ -14,14 +14,14 @@ const ofProbes =
 const ofTls = 'tlsskipverify tlsservername';
 
 /** The fields that each kind of check reads, by the option that marks the kind. */
-const fieldsByKind = {
+const fieldsByKind = Object.entries({
   http: `${ofProbes} ${ofTls} http method header body disableredirects`,
   tcp: `${ofProbes} tcp tcpusetls`,
   grpc: `${ofProbes} grpc grpcusetls`,
   script: `${ofProbes} args scriptargs`,
   ttlMs: 'ttl',
   alias: 'aliasnode aliasservice',
-};
+});
 
 /** The durations that have a minimum, with the option that each one sets. */
 const durations = [
@@ -31,9 +31,9 @@ const durations = [
 
 /** `check` is what `definition` was converted to. */
 export function leftoversOfCheck(definition: Definition, check: NamedCheck): readonly string[] {
-  const [kind, own = ''] = Object.entries(fieldsByKind).find(([name]) => name in check) ?? [];
-  const read = new Set(`${ofEveryCheck} ${own} ${'tls' in check ? ofTls : ''}`.split(' '));
-  const fields = fieldsOf(definition, Object.keys(definition));
+  const [kind, own = ''] = fieldsByKind.find(([name]) => name in check) ?? [];
+  const read = ` ${ofEveryCheck} ${own} ${'tls' in check ? ofTls : ''} `;
+  const fields = fieldsOf(definition);
   const options: Definition = { ...check };
   const notes = givenKeys(definition).flatMap((key) => {
     const name = fieldName(key);
@@ -41,7 +41,7 @@ export function leftoversOfCheck(definition: Definition, check: NamedCheck): rea
     const [, option] = durations.find(([field]) => field === name) ?? [];
     const givenMs = option && durationAt(fields, name);
     if (option !== undefined && givenMs === undefined) return [];
-    if (!read.has(name))
+    if (!read.includes(` ${name} `))
       return [`${key} is ignored in a check of the kind ${kind?.replace('Ms', '')}`];
     if (option === undefined || givenMs === undefined) return [];
     const usedMs = options[option];
@@ -65,7 +65,7 @@ export function leftoversOfService(
   definition: Definition,
   checks: readonly NamedCheck[],
 ): readonly string[] {
-  const fields = fieldsOf(definition, Object.keys(definition));
+  const fields = fieldsOf(definition);
   const given = [fields.get('check'), fields.get('checks')]
     .flat()
     .filter((one) => isObject(one) && givenKeys(one).some((key) => one[key] !== '0s'))
@@ -80,16 +80,12 @@ export function leftoversOfService(
 }
 
 function leftoversOfAny(definition: Definition): readonly string[] {
-  return givenKeys(definition).flatMap((key, index, keys) => {
-    if (fieldName(key) === 'token') return [`${key} is ignored, because Folkmoot has no ACLs`];
-    const later = keys.slice(index + 1).find((other) => fieldName(other) === fieldName(key));
+  const keys = givenKeys(definition);
+  const names = keys.map(fieldName);
+  return names.flatMap((name, index) => {
+    const key = keys[index];
+    if (name === 'token') return [`${key} is ignored, because Folkmoot has no ACLs`];
+    const later = keys[names.indexOf(name, index + 1)];
     return later === undefined ? [] : [`${key} is ignored, because ${later} is the same key`];
   });
-}
-
-/** The keys whose values are not empty. */
-function givenKeys(definition: Definition): readonly string[] {
-  return Object.keys(definition).filter(
-    (key) => fieldsOf({ [key]: definition[key] }, [key]).size > 0,
-  );
 }

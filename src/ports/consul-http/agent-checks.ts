@@ -2,7 +2,7 @@
 
 import type { CheckStatus } from '../../model/services/service.ts';
 import { filterOf } from './filter-and-sort.ts';
-import { fieldsOf, parse, textAt } from './body-fields.ts';
+import { fieldsOf, knownFields, parse, textAt } from './body-fields.ts';
 import { checkOfDefinition } from './check-body.ts';
 import { nodeRecordChecks, serviceChecks } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -71,7 +71,7 @@ function reporting(status: CheckStatus): AgentRoute {
 }
 
 async function update({ body }: ApiRequest, cluster: ConsulCluster, id: string): Promise<void> {
-  const fields = fieldsOf(parse(body), ['Status', 'Output']);
+  const fields = fieldsOf(parse(body), knownFields(['Status', 'Output']));
   const status = textAt(fields, 'Status');
   if (status !== 'passing' && status !== 'warning' && status !== 'critical') {
     throw new ConsulError(400, `Invalid check status: '${status}'`);

@@ -10,6 +10,7 @@ import {
   durationAt,
   fieldError,
   fieldsOf,
+  knownFields,
   listOf,
   mapAt,
   numberAt,
@@ -36,7 +37,7 @@ const refusedFields: Readonly<Record<string, string>> = {
   OSService: 'Folkmoot has no checks of system services: run a script by Args',
 };
 
-const checkFields: readonly string[] = [
+const checkFields = knownFields([
   'CheckID',
   'ID',
   'Name',
@@ -71,7 +72,7 @@ const checkFields: readonly string[] = [
   'Partition',
   ...durationFields,
   ...Object.keys(refusedFields),
-];
+]);
 
 /** Consul's minimum durations for a health check. A shorter duration is raised to the minimum. */
 const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };

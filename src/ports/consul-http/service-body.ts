@@ -10,6 +10,7 @@ import {
   fieldError,
   fieldName,
   fieldsOf,
+  knownFields,
   listOf,
   mapAt,
   numberAt,
@@ -33,7 +34,7 @@ const refusedFields: Readonly<Record<string, string>> = {
   Locality: 'Folkmoot has no localities: put the region into Meta, or give the agent a zone',
 };
 
-const serviceFields: readonly string[] = [
+const serviceFields = knownFields([
   'ID',
   'Name',
   'Tags',
@@ -49,7 +50,10 @@ const serviceFields: readonly string[] = [
   'Namespace',
   'Partition',
   ...Object.keys(refusedFields),
-];
+]);
+
+const weightFields = knownFields(['Passing', 'Warning']);
+const addressFields = knownFields(['Address', 'Port']);
 
 type NotInConsul = 'zone' | 'mode' | 'restartGraceMs';
 
@@ -102,7 +106,7 @@ function asksForSidecar(definition: unknown): boolean {
 
 function weightsOf(fields: Fields): { weight: number; warningWeight: number | undefined } {
   if (!fields.has('weights')) return { weight: 1, warningWeight: undefined };
-  const weights = fieldsOf(fields.get('weights'), ['Passing', 'Warning']);
+  const weights = fieldsOf(fields.get('weights'), weightFields);
   const [weight, warningWeight] = [numberAt(weights, 'Passing'), numberAt(weights, 'Warning')];
   if (weight < 1)
     throw new FieldError('Invalid Weights: Passing must be greater than 0', 'Passing', weight);
@@ -128,7 +132,7 @@ function metaOf(fields: Fields): Readonly<Record<string, string>> {
 
 function addressesOf(fields: Fields): Readonly<Record<string, TaggedAddress>> {
   const addresses = [...mapAt(fields, 'TaggedAddresses')].map(([tag, value]) => {
-    const tagged = fieldsOf(value ?? {}, ['Address', 'Port']);
+    const tagged = fieldsOf(value ?? {}, addressFields);
     return [tag, { address: textAt(tagged, 'Address'), port: numberAt(tagged, 'Port') }] as const;
   });
   return Object.fromEntries(addresses);
