@@ -22,6 +22,19 @@ export interface Declarations {
   readonly nodeChecks: readonly NamedCheck[];
 }
 
+export interface JudgedDeclarations extends Declarations {
+  /** The error for services that conflict. It stops a start, but a reload still applies the other services. */
+  readonly conflict?: Error | undefined;
+}
+
+/** A service, or the node's own checks, that is valid by itself. */
+interface Judged {
+  /** Its place in the configuration, for error messages. */
+  readonly where: string;
+  readonly checks: ServiceInput['checks'];
+  readonly resolved: ResolvedService;
+}
+
 /**
  * Validates the declarations, and attaches each top-level check to its service or to the node.
  *
@@ -30,7 +43,7 @@ export interface Declarations {
 export function judgeDeclarations(
   { config, origin, originOf }: MergedConfig,
   { zone, limits }: Pick<ServiceSetting, 'zone' | 'limits'>,
-): Declarations {
+): JudgedDeclarations {
   const { services: given = [], checks = [] } = config;
   const max = limits.servicesPerNodeMax;
   if (given.length > max) {
@@ -52,16 +65,21 @@ export function judgeDeclarations(
     else
       judged(where, () => resolveService({ service: 'a', port: 1, checks: [one.check] }, setting));
   }
-  const services = given.map((own, index) =>
-    judged(`${originOf(own)}: services: ${labelOf(own, index)}`, () => {
-      resolveService(own, setting);
-      const more = checksOf(own.id ?? own.service);
-      if (more.length === 0) return own;
-      const service = { ...own, checks: [...(own.checks ?? []), ...more] };
-      resolveService(service, setting);
-      return service;
-    }),
-  );
+  const all: Judged[] = [];
+  const services = given.map((own, index) => {
+    const where = `${originOf(own)}: services: ${labelOf(own, index)}`;
+    const resolve = (service: ServiceInput): ResolvedService =>
+      judged(where, () => resolveService(service, setting));
+    const alone = resolve(own);
+    const more = checksOf(own.id ?? own.service);
+    const service = more.length === 0 ? own : { ...own, checks: [...(own.checks ?? []), ...more] };
+    all.push({
+      where,
+      checks: service.checks,
+      resolved: service === own ? alone : resolve(service),
+    });
+    return service;
+  });
   const ids = byId(given, originOf);
   for (const one of checks) {
     if (one.serviceId === '' || ids.has(one.serviceId)) continue;
@@ -69,20 +87,17 @@ export function judgeDeclarations(
     throw configError(`${originOf(one)}: checks: ${one.check.name}`, text);
   }
   const nodeChecks = checksOf('');
-  judged(origin('checks'), () => resolveNodeRecord({ checks: nodeChecks }, setting));
-  return { services, nodeChecks };
+  const where = origin('checks');
+  const resolved = judged(where, () => resolveNodeRecord({ checks: nodeChecks }, setting));
+  if (nodeChecks.length > 0) all.unshift({ where, checks: nodeChecks, resolved });
+  return { services, nodeChecks, conflict: conflictAmong(all, setting) };
 }
 
 /** The error with which the registry would refuse declarations that are valid one by one, but not together. */
-export function conflictAmong(
-  { services, nodeChecks }: Declarations,
-  { config, origin, originOf }: MergedConfig,
-  { zone, limits }: Pick<ServiceSetting, 'zone' | 'limits'>,
-): Error | undefined {
-  const setting = settingOf(zone, limits);
+function conflictAmong(all: readonly Judged[], setting: ServiceSetting): Error | undefined {
   const ids = new CheckIds();
   let bytes = 0;
-  const add = (resolved: ResolvedService, checks: ServiceInput['checks']): void => {
+  const add = ({ resolved, checks }: Judged): void => {
     const service = ids.identified(resolved, checks ?? [], []);
     ids.hold(service.record.id, service.specs);
     bytes += recordBytesOf(service);
@@ -94,15 +109,7 @@ export function conflictAmong(
     }
   };
   try {
-    if (nodeChecks.length > 0) {
-      judged(origin('checks'), () =>
-        add(resolveNodeRecord({ checks: nodeChecks }, setting), nodeChecks),
-      );
-    }
-    for (const [index, service] of services.entries()) {
-      const where = `${originOf(config.services?.[index] ?? service)}: services: ${labelOf(service, index)}`;
-      judged(where, () => add(resolveService(service, setting), service.checks));
-    }
+    for (const one of all) judged(one.where, () => add(one));
     return undefined;
   } catch (error) {
     return error as Error;

@@ -10,8 +10,8 @@ import {
 } from '../../registry/options/registry-options.ts';
 import type { RegistryLimits, RegistryOptions } from '../../registry/options/registry-options.ts';
 import type { MergedConfig } from './config-source.ts';
-import { conflictAmong, judgeDeclarations } from './judge-services.ts';
-import type { Declarations } from './judge-services.ts';
+import { judgeDeclarations } from './judge-services.ts';
+import type { JudgedDeclarations } from './judge-services.ts';
 import { optionsOf } from './resolve-options.ts';
 
 /** The location of the file in which an agent stores the services that clients have registered. */
@@ -21,15 +21,13 @@ export interface StatePlace {
   readonly dataDirOrigin: string | undefined;
 }
 
-export interface RegistryPlan extends Declarations {
+export interface RegistryPlan extends JudgedDeclarations {
   readonly zone: string;
   readonly limits: RegistryLimits;
   /** Whether clients may register script checks. */
   readonly scriptChecks: boolean;
   /** The file that keeps the clients' registrations across restarts; `undefined` if there is no such file. */
   readonly state: StatePlace | undefined;
-  /** The error for services that conflict. It stops a start, but a reload still applies the other services. */
-  readonly conflict?: Error | undefined;
 }
 
 /** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
@@ -47,8 +45,7 @@ export function resolveRegistry(
   const hasAny = declarations.services.length + declarations.nodeChecks.length > 0;
   if (registry ?? (zone !== '' || hasAny || (dnsAddr ?? httpAddr) !== undefined)) {
     const scriptChecks = enableScriptChecks === true;
-    const conflict = conflictAmong(declarations, merged, { zone, limits });
-    return { ...declarations, conflict, zone, limits, scriptChecks, state: statePlace(merged) };
+    return { ...declarations, zone, limits, scriptChecks, state: statePlace(merged) };
   }
   if (hasAny) {
     warnings.push(`The services are not registered: ${merged.origin('registry')} is false.`);
