@@ -63,7 +63,8 @@ export function readOptions<Table extends OptionTable>(
   group = '',
 ): OptionValues<Table> {
   const values: Record<string, unknown> = {};
-  for (const [name, { parse, initial }] of Object.entries(table)) {
+  for (const name of Object.keys(table)) {
+    const { parse, initial } = table[name] as Option;
     const given = (input as Readonly<Record<string, unknown>>)[name];
     const option = group === '' ? name : `${group}.${name}`;
     values[name] = parse(option, initial === undefined ? given : (given ?? initial));

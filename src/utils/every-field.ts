@@ -9,5 +9,9 @@ export type NoFields = Readonly<Record<string, never>>;
 
 /** Builds a record from all its fields. An optional field must be given too, and is left out if it is `undefined`. */
 export function definedFields<T>(fields: { readonly [Key in keyof Required<T>]: T[Key] }): T {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+  const defined: Partial<T> = {};
+  for (const key of Object.keys(fields) as (keyof T)[]) {
+    if (fields[key] !== undefined) defined[key] = fields[key];
+  }
+  return defined as T;
 }

@@ -86,6 +86,13 @@ type Schedule = 'intervalMs' | 'timeoutMs' | 'jitter';
 
 const kinds = Object.keys(checkKinds) as readonly CheckKind[];
 
+const optionsByKind = Object.fromEntries(
+  Object.entries(checkKinds).map(([kind, { key, options }]) => [
+    kind,
+    [...Object.keys(commonOptions), key, ...options],
+  ]),
+) as Readonly<Record<CheckKind, string[]>>;
+
 /**
  * Parses all checks of one service.
  *
@@ -137,8 +144,7 @@ function kindOf(option: string, input: unknown): CheckKind {
   if (kind === undefined || found.length > 1) {
     throw optionError(option, keysOf(found) || 'none', `Give exactly one of ${keysOf(kinds)}.`);
   }
-  const { key, options } = checkKinds[kind];
-  refuseUnknown(option, input, [...Object.keys(commonOptions), key, ...options]);
+  refuseUnknown(option, input, optionsByKind[kind]);
   return kind;
 }
 
