@@ -17,6 +17,7 @@ import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
 import { whenReady } from './readiness.ts';
 import { sharedUrl } from './response-cache.ts';
+import { showsOutputs } from './own-services.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
 import { demandWholeCluster } from './scope.ts';
@@ -181,7 +182,7 @@ async function readWhenNew(
   else if (wait !== undefined && ownIndex?.() === query.get('index')) {
     await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
   }
-  await cluster.context.own.refresh();
+  if (showsOutputs(key)) await cluster.context.own.refresh();
   const coordinates = query.has('near') ? () => cluster.registry.coordinates : undefined;
   const asked = { url, key, coordinates };
   return cluster.cache.get(asked, async (index) => {

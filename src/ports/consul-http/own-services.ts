@@ -33,6 +33,11 @@ const outputsTurnMax = 64;
 /** Maximum time that a response waits for check outputs. Fetching them can be slow while the worker thread restarts. */
 const outputsWaitMsMax = 100;
 
+/** Whether the responses with this blocking-query key may contain check outputs. Those of `catalog/…` never do. */
+export function showsOutputs(key: string): boolean {
+  return !/^(?:nodes|services?|offers)(?:\/|$)/.test(key);
+}
+
 export class OwnServices {
   readonly node: string;
   readonly #registry: ServiceRegistry;

@@ -11,6 +11,7 @@ import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
 import type { Indexes } from './indexes.ts';
+import { showsOutputs } from './own-services.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, send } from './send.ts';
 
@@ -69,7 +70,9 @@ export class ResponseCache {
   /** Sends a cached response, and returns its body. Returns `undefined` if the cache has no fresh response. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const cached = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
-    if (cached === undefined || !this.#own.isCurrent() || !this.#isFresh(cached)) return undefined;
+    if (cached === undefined || (showsOutputs(cached.key) && !this.#own.isCurrent()))
+      return undefined;
+    if (!this.#isFresh(cached)) return undefined;
     send(cached.answer, request, response, cached.headers);
     return cached.body;
   }

@@ -25,3 +25,19 @@ it('the HTTP port shows the reported output of a TTL check while the thread does
   }
   expect(outputs).toHaveBeenCalled();
 });
+
+it('a read of the catalog asks the thread for no outputs, and a later read of the checks does', async () => {
+  await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0', logger: false });
+  const registry = await createRegistry(node);
+  const { address } = await serveConsulHttp(node, { listen: '127.0.0.1:0' });
+  const read = async (path: string): Promise<string> =>
+    (await fetch(`http://${formatAddress(address)}/v1/${path}`)).text();
+  const outputs = vi.spyOn(registry, 'outputs');
+  await registry.register('web', { checks: [{ ttlMs: 600_000 }] });
+  for (const path of ['services', 'services', 'service/web', 'node/n1', 'node-services/n1']) {
+    expect(await read(`catalog/${path}`), path).toContain('"web"');
+  }
+  expect(outputs).not.toHaveBeenCalled();
+  await read('health/checks/web');
+  expect(outputs).toHaveBeenCalledOnce();
+});
