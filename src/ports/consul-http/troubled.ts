@@ -45,12 +45,15 @@ export class Troubled {
   }
 
   instanceChanged({ before, now }: InstanceChange): void {
-    if (before !== undefined && this.#isTroubled(before)) this.#remove(before);
-    if (now === undefined || !this.#isTroubled(now)) return;
-    const key = nameKey(now.service);
+    if (now !== undefined && this.#isTroubled(now)) this.#put(now);
+    else if (before !== undefined && this.#isTroubled(before)) this.#remove(before);
+  }
+
+  #put(instance: ServiceInstance): void {
+    const key = nameKey(instance.service);
     const list = this.#byService.get(key) ?? new InstanceList();
     this.#byService.set(key, list);
-    list.put(now);
+    list.put(instance);
   }
 
   #remove(instance: ServiceInstance): void {
