@@ -193,9 +193,10 @@ export async function replace(
   return updated ?? registry.register(input);
 }
 
+const { mode: _defaultMode, ...changeDefaults } = serviceDefaults;
+
 /** Builds an update that sets every field except the mode. A field that is missing in `input` gets its default. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
-  const all = { ...serviceDefaults, zone, ...input };
-  const { service: _service, id: _id, mode: _mode, ...change } = all;
-  return change;
+  const { service: _service, id: _id, mode: _mode, ...given } = input;
+  return { ...changeDefaults, zone, ...given };
 }

@@ -1,5 +1,6 @@
 /** Decides which registrations to store, and which of them to restore after a restart. Does no I/O. */
 
+import { definedFields } from '../../utils/every-field.ts';
 import type { PendingResult } from '../../model/checks/pending-result.ts';
 import { nodeRecordId, nodeRecordService } from '../../model/services/service.ts';
 import type { ServiceMode } from '../../model/services/service.ts';
@@ -32,7 +33,14 @@ export function storedServices(
     if (input === undefined) return one;
     const checks = addedChecks(input, one);
     const added = checks.map(({ name = '' }) => name);
-    return { ...one, input: { service, id, checks }, added, declaredMode: input.mode ?? 'serving' };
+    return definedFields<StoredService>({
+      input: { service, id, checks },
+      added,
+      maintenance: one.maintenance,
+      reports: one.reports,
+      statuses: one.statuses,
+      declaredMode: input.mode ?? 'serving',
+    });
   });
 }
 

@@ -129,8 +129,7 @@ const serviceOptions = {
   meta: { initial: {}, parse: (option, meta) => new Map(Object.entries(parseTexts(option, meta))) },
   weight: integer(1, weightRule),
   warningWeight: { parse: nullable(wholeNumber(weightRule)) },
-  // The registry's zone overrides this default.
-  zone: { initial: '', parse: parseZone },
+  zone: { parse: nullable(parseZone) },
   // `resolveChecks` validates the checks, because they depend on the address and the port.
   checks: { initial: [], parse: (_, checks) => checks },
   mode: choice<ServiceMode>('serving', ['serving', 'draining', 'maintenance']),
@@ -177,7 +176,7 @@ function resolveRecord(
   input: Partial<ServiceInput>,
   { limits, nodeAddress, zone: registryZone }: ServiceSetting,
 ): ResolvedService {
-  const given = readOptions(serviceOptions, { ...input, zone: input.zone ?? registryZone });
+  const given = readOptions(serviceOptions, input);
   const {
     address,
     port,
@@ -203,7 +202,7 @@ function resolveRecord(
     tags,
     meta,
     weight,
-    zone,
+    zone: zone ?? registryZone,
     mode,
     // A record omits these fields if they have their defaults.
     taggedAddresses: taggedAddresses.size > 0 ? taggedAddresses : undefined,

@@ -52,9 +52,9 @@ export class CheckReports {
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {
-      reports: all.flatMap((one) => {
-        const known = this.#byCheck.get(one.check);
-        return known ? [{ ...one, output: known.output, at: Math.floor(known.at) }] : [];
+      reports: all.flatMap(({ check, status }) => {
+        const known = this.#byCheck.get(check);
+        return known ? [{ check, status, output: known.output, at: Math.floor(known.at) }] : [];
       }),
       statuses: all.filter(({ check }) => !this.#byCheck.has(check)),
     };

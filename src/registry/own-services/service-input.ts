@@ -30,9 +30,10 @@ export function copyOf<T>(value: T, levels = levelsMax): T {
   if (levels === 0) return value;
   if (Array.isArray(value)) return value.map((item) => copyOf(item, levels - 1)) as T;
   if (!isPlain(value)) return value;
-  const entries = Object.entries(value).map(([key, item]) => [key, copyOf(item, levels - 1)]);
-  // The first spread keeps the keys that are symbols.
-  return { ...value, ...Object.fromEntries(entries) };
+  // The spread keeps the keys that are symbols.
+  const copy: T = { ...value };
+  for (const key of Object.keys(value) as (keyof T)[]) copy[key] = copyOf(copy[key], levels - 1);
+  return copy;
 }
 
 /** Like {@link copyOf}, but also copies an instance of a class, in which three of the options may be getters. */
