@@ -193,7 +193,9 @@ export async function replace(
   return updated ?? registry.register(input);
 }
 
-const { mode: _defaultMode, ...changeDefaults } = serviceDefaults;
+// With `null`, the grace period is the agent's default, and not the library's 0.
+const agentDefaults: typeof serviceDefaults = { ...serviceDefaults, restartGraceMs: null };
+const { mode: _defaultMode, ...changeDefaults } = agentDefaults;
 
 /** Builds an update that sets every field except the mode. A field that is missing in `input` gets its default. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {

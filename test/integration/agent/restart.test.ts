@@ -85,7 +85,7 @@ describe.concurrent('an agent that restarts', () => {
     },
   );
 
-  it('never lets another member see a healthy service vanish', async () => {
+  it('never lets another member see a healthy service vanish, even one that a reload has changed', async () => {
     await using node = await createNode({
       name: 'reader',
       bind: '127.0.0.1:0',
@@ -96,18 +96,23 @@ describe.concurrent('an agent that restarts', () => {
     // time passes for the reader. The end of the period is tested in virtual time, in restart-grace.test.ts.
     const registry = await openRegistry(node, {}, { ...systemClock, after: () => () => undefined });
     const check = { tcp: formatAddress(node.address), interval: '1s' };
+    const declared = { name: 'web', id: 'declared', port: 80, check };
+    const changed = { ...declared, id: 'changed' };
     await using app = await start((folder) => ({
       snapshot_path: join(folder, 'snapshot'),
       start_join: [formatAddress(node.address)],
-      service: { name: 'web', id: 'declared', port: 80, check },
+      services: [declared, changed],
     }));
+    await app.configure({ services: [declared, { ...changed, tags: ['new'] }] });
+    await app.put('reload');
+    await registry.waitFor('web', { tag: 'new' });
     await app.put('service/register', { Name: 'web', ID: 'registered', Port: 81, Check: check });
-    const [{ epoch } = { epoch: 0 }] = await registry.waitFor('web', { min: 2 });
+    const [{ epoch } = { epoch: 0 }] = await registry.waitFor('web', { min: 3 });
     const counts: number[] = [];
     registry.watch('web').subscribe(({ instances }) => counts.push(instances.length));
     await app.restart();
-    await waitFor(() => registry.resolve('web').filter((one) => one.epoch > epoch).length === 2);
-    expect(new Set(counts)).toEqual(new Set([2]));
+    await waitFor(() => registry.resolve('web').filter((one) => one.epoch > epoch).length === 3);
+    expect(new Set(counts)).toEqual(new Set([3]));
   });
 
   it('restores the maximum number of services', async () => {

@@ -66,7 +66,7 @@ describe('declared services', () => {
       checks: [],
       taggedAddresses: {},
       warningWeight: null,
-      restartGraceMs: 0,
+      restartGraceMs: null,
       enableTagOverride: false,
     };
     expect(registry.calls.slice(2)).toEqual([
