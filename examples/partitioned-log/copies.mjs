@@ -14,6 +14,10 @@ export function processOf({ node, epoch }) {
   return `${node}@${epoch}`;
 }
 
+export function nodeOf(process) {
+  return process.slice(0, process.lastIndexOf('@'));
+}
+
 export class Copies {
   #partitions;
   #store;

@@ -7,6 +7,7 @@ import { readinessOf } from '../../src/registry/index.ts';
 import { encodeNote } from '../../src/registry/partitions/disk-note.ts';
 import { diskCluster } from './disk-cluster.ts';
 import type { DiskSetting } from './disk-cluster.ts';
+import { nodeOf } from './partitioned-cluster.ts';
 
 const abc = ['a', 'b', 'c'];
 const command = 'folkmoot partitions -give-up=log';
@@ -117,6 +118,38 @@ describe('a server with an unused disk', () => {
 });
 
 describe('with three copies', () => {
+  it('a replaced copy that is back from a cut completes no quorum on the smaller side of the next', async () => {
+    const setting = { nodes: [...abc, 'd', 'e'], copies: 3, count: 16 };
+    const { cluster, at, all } = await diskCluster(setting);
+    const confirms = (side: string, partition: number): boolean => {
+      const asked = at(side[0]!).partitions.holdersOfPartition(partition).map(nodeOf);
+      const quorums = asked
+        .filter((name) => side.includes(name) && at(name).partitions.holds(partition))
+        .map((name) => at(name).partitions.quorumOf(partition, asked));
+      return quorums.length >= Math.max(2, ...quorums);
+    };
+    cluster.faults.isolate(['a']);
+    await cluster.run(30_000);
+    cluster.faults.heal();
+    cluster.faults.isolate(['d', 'e']);
+    for (let ms = 0; ms < 10_000; ms += 100) {
+      expect(all.filter((one) => confirms('abc', one) && confirms('de', one))).toEqual([]);
+      await cluster.run(100);
+    }
+    expect(all.filter((one) => !confirms('bac', one) && !confirms('de', one))).toEqual([]);
+  });
+
+  it('an owner without a copy names the servers for which the last copy waits', async () => {
+    const setting = { nodes: abc, copies: 3, count: 1 };
+    const { cluster, warnings } = await diskCluster(setting);
+    for (const name of 'bc') cluster.crash(name);
+    await cluster.run(45_000);
+    warnings.length = 0;
+    cluster.add('d');
+    await cluster.run(20_000);
+    expect(warnings.at(-1)?.text).toContain('bring back the disk of b or c');
+  });
+
   it('the last copy waits, names the others, and serves again when one returns', async () => {
     const { cluster, at, status, warnings, restart } = await diskCluster({ nodes: abc, copies: 3 });
     cluster.crash('b');

@@ -1,6 +1,6 @@
 /**
  * Remembers when the instances appeared, and what they claimed then. After a cut, an instance is listed again before its
- * new record arrives, and before it has noticed whom it no longer reaches.
+ * new record arrives, and before it has noticed who else has come or gone.
  */
 
 import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
@@ -9,10 +9,13 @@ import type { Peer } from './peers.ts';
 
 /** A claim that has not been replaced in this time counts as current. */
 const refreshMs = 1_000;
-/** In this time, an instance comes to suspect those that it no longer reaches. */
-const suspicionMs = 5_000;
+/** In this time, an instance comes to suspect those that it no longer reaches, and lists those that are back. */
+const noticeMs = 5_000;
+/** So many of the processes that have gone last are recognised if they return. */
+const goneMax = 1_024;
 
 interface Arrival {
+  readonly process: string;
   /** The latest claim, as it was published. */
   readonly text: string | undefined;
   /** The partitions that the instance has held ever since. */
@@ -21,12 +24,12 @@ interface Arrival {
   readonly returningUntil: number;
 }
 
+/** Each question has the cautious answer for an instance that is stale, or has appeared since the latest `update`. */
 export class Arrivals {
   readonly #clock: Clock;
   readonly #wake: () => void;
+  readonly #gone = new Set<string>();
   #byMember = new Map<string, Arrival>();
-  /** From this time on, an instance that appears as a holder has been cut off. Before, this instance is still joining. */
-  #joinedAt = Infinity;
   #cancelWake: (() => void) | undefined;
 
   constructor(clock: Clock, wake: () => void) {
@@ -34,13 +37,19 @@ export class Arrivals {
     this.#wake = wake;
   }
 
-  /** `peers` are the listed instances, by member. `isOld` says that the creation of the cluster is over. */
-  update(peers: ReadonlyMap<string, Peer>, isOld: boolean): void {
+  /** `peers` are the listed instances, by member. */
+  update(peers: ReadonlyMap<string, Peer>): void {
     const now = this.#clock.now();
-    if (isOld) this.#joinedAt = Math.min(this.#joinedAt, now + refreshMs);
-    this.#byMember = new Map(
-      Array.from(peers, ([member, peer]) => [member, this.#next(peer, now)]),
-    );
+    const before = this.#byMember;
+    const fresh = [...peers.values()].filter(({ instance }) => !instance.isStale);
+    this.#byMember = new Map(fresh.map((peer) => [peer.member, this.#next(peer, now)]));
+    for (const [member, { process }] of before) {
+      if (!this.#byMember.has(member)) this.#gone.add(process);
+    }
+    for (const oldest of this.#gone) {
+      if (this.#gone.size <= goneMax) break;
+      this.#gone.delete(oldest);
+    }
     this.stop();
     const ends = [...this.#byMember.values()]
       .flatMap(({ doubtedUntil, returningUntil }) => [doubtedUntil, returningUntil])
@@ -51,15 +60,15 @@ export class Arrivals {
 
   /** Whether an instance has held a partition ever since it appeared. */
   cameWith(member: string, partition: number): boolean {
-    return this.#byMember.get(member)?.held.has(partition) === true;
+    return this.#byMember.get(member)?.held.has(partition) ?? true;
   }
 
   /** Whether an instance has just appeared, and its claim has not changed since. */
   isDoubted(member: string): boolean {
-    return (this.#byMember.get(member)?.doubtedUntil ?? -Infinity) > this.#clock.now();
+    return (this.#byMember.get(member)?.doubtedUntil ?? Infinity) > this.#clock.now();
   }
 
-  /** Whether an instance has just come back from a cut. One that has appeared since the latest `update` may have. */
+  /** Whether an instance has just come back without a restart, as after a cut. */
   isReturning(member: string): boolean {
     return (this.#byMember.get(member)?.returningUntil ?? Infinity) > this.#clock.now();
   }
@@ -69,17 +78,16 @@ export class Arrivals {
     this.#cancelWake = undefined;
   }
 
-  #next({ member, instance, claim }: Peer, now: number): Arrival {
+  #next({ member, process, instance, claim }: Peer, now: number): Arrival {
     const before = this.#byMember.get(member);
     const text = instance.meta[partitionsMetaKey];
-    if (before !== undefined && before.text === text) return before;
+    if (before?.process === process && before.text === text) return before;
     const all = [...claim.held, ...claim.surplus];
     if (before !== undefined) {
       const held = new Set(all.filter((partition) => before.held.has(partition)));
-      return { ...before, text, held, doubtedUntil: -Infinity };
+      return { ...before, process, text, held, doubtedUntil: -Infinity };
     }
-    const wasCutOff = all.length > 0 && now >= this.#joinedAt;
-    const returningUntil = wasCutOff ? now + suspicionMs : -Infinity;
-    return { text, held: new Set(all), doubtedUntil: now + refreshMs, returningUntil };
+    const returningUntil = this.#gone.delete(process) ? now + noticeMs : -Infinity;
+    return { process, text, held: new Set(all), doubtedUntil: now + refreshMs, returningUntil };
   }
 }

@@ -98,6 +98,7 @@ export class DiskFleet {
       .holdersOfPartition(partition)
       .flatMap((holder) => this.#holding(through, holder, partition) ?? []);
     const asked = [through, ...answering.map(({ server }) => server)];
+    // Without the list of those that were asked, each rule of the groups has to hold by itself.
     const quorums = asked.map(({ partitions }) => partitions.quorumOf(partition));
     return { answering, quorum: Math.max(2, ...quorums) };
   }

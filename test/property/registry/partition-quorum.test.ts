@@ -294,20 +294,23 @@ describe('under crashes, power losses, cuts, new names, planned restarts, and ad
   });
 });
 
-it('a quorum has most of the group, even if all holders outside the group answer', async () => {
+it('a quorum has most of the group, even if all other holders that the sender has asked answer', async () => {
   const held = (names: readonly string[]) => names.map((name) => `${name} held`).join(', ');
   const property = fc.asyncProperty(
     fc.subarray(['a', 'b', 'c', 'd'], { minLength: 2 }),
     fc.nat(2),
     fc.subarray(['x', 'y', 'z']),
-    async (others, lost, strangers) => {
+    fc.subarray(['x', 'y', 'z']),
+    async (others, lost, strangers, replaced) => {
       const copies = others.length + 1;
       const left = others.slice(Math.min(lost, Math.floor((copies - 1) / 2)));
       const { server } = await play([
         { copies, see: held(others), own: { stored: [] } },
         { see: held([...left, ...strangers]), sync: 'hangs' },
       ]);
-      expect(server.partitions.quorumOf(0) - strangers.length).toBeGreaterThan(copies / 2);
+      const quorum = server.partitions.quorumOf(0, ['me', ...others, ...replaced]);
+      const outside = new Set([...strangers, ...replaced]).size;
+      expect(quorum - outside).toBe(Math.floor(copies / 2) + 1);
     },
   );
   await fc.assert(property, { numRuns: cases(100) });

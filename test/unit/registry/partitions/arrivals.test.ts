@@ -2,57 +2,66 @@
 
 import { expect, it } from 'vitest';
 
+import { Arrivals } from '../../../../src/registry/partitions/arrivals.ts';
 import { encodeNote } from '../../../../src/registry/partitions/disk-note.ts';
+import { peerOf } from '../../../../src/registry/partitions/peers.ts';
 import { play } from './scene.ts';
 import type { Step } from './scene.ts';
 import { instancesOf, Server, Time } from './world.ts';
 
-const unused = { stored: [] };
 const empty = { stored: [], startEmpty: 'never' } as const;
 const group = ['a', 'b', 'me'].map((node) => JSON.stringify([node, 'log']));
 const groups = new Map([[0, group]]);
 const withCopy = { note: encodeNote({ member: group[2], count: 1, founders: undefined, groups }) };
 
+/** The server lists three others, which hold nothing yet, and then loses them. */
+function cutOff(own: NonNullable<Step['own']>, see = ''): Step[] {
+  return [{ copies: 3, own, see: 'a old, b old, c old' }, { see }];
+}
+
 it.each([
-  [4_900, 'wanted'],
-  [5_100, 'held'],
-])('%i ms after too few holders are back from a cut, a new copy is %s', async (ms, state) => {
-  const { server } = await play([
-    { copies: 3, own: empty, see: '' },
-    { see: 'a held, b held', ms },
-  ]);
-  expect(server.partitions.stateOf(0)).toBe(state);
+  ['', 4_900, false],
+  ['', 5_100, true],
+  ['a old stale, b old stale', 4_900, false],
+  ['a old stale, b old stale', 5_100, true],
+])('two holders return after "%s", and %i ms later it has copied: %s', async (see, ms, holds) => {
+  const { server } = await play([...cutOff(empty, see), { see: 'a held, b held', ms }]);
+  expect(server.partitions.holds(0)).toBe(holds);
 });
 
 it('does not tell an operator to give up a partition meanwhile', async () => {
-  const { server } = await play([{ copies: 3, own: withCopy, see: '' }, { see: 'a held, c held' }]);
+  const { server } = await play([...cutOff(withCopy), { see: 'a held, c held' }]);
   expect(server.partitions.holds(0)).toBe(false);
   expect([server.claim?.outnumbered.size, server.claim?.awaited.size]).toEqual([0, 0]);
 });
 
-it.each<[string, Step, Step]>([
-  ['this server has just started', { own: empty, ms: 500 }, { see: 'a held, b held' }],
-  ['the cluster may be new', { own: unused }, { see: 'a held, b held' }],
-  ['they have restarted', { own: empty }, { see: 'a stored, b stored', ms: 100 }],
-  ['all copies are among them', { own: empty }, { see: 'a held, b held, c held surplus' }],
-  ['its own copy may resume', { own: withCopy }, { see: 'a held minority remembering', ms: 1_100 }],
-])('copies at once from holders that appear if %s', async (_, first, second) => {
-  const last = { see: second.see!.replaceAll('stored', 'held'), ms: 200 };
-  const { server } = await play([{ copies: 3, see: '', ...first }, { ms: 0, ...second }, last]);
+it.each([
+  ['they are new', empty, 'd held, e held', 200],
+  ['they have restarted', empty, 'a held restarted, b held restarted', 200],
+  ['all copies are among them', empty, 'a held, b held, c held surplus', 200],
+  ['its own copy may resume', withCopy, 'a held minority remembering', 1_200],
+])('copies at once from holders that appear if %s', async (_, own, see, ms) => {
+  const { server } = await play([...cutOff(own), { see, ms }]);
   expect(server.partitions.holds(0)).toBe(true);
+});
+
+it('does not resume on the record of a stale instance', async () => {
+  const { server } = await play([{ copies: 3, own: withCopy, see: 'a stored remembering stale' }]);
+  expect(server.partitions.holds(0)).toBe(false);
 });
 
 it('does not abort a running copy when another holder returns', async () => {
   const { outcome } = await play([
-    { copies: 5, own: empty, see: 'a held, b held, c held', acquire: 'slow' },
+    { copies: 5, own: empty, see: 'd old' },
+    { see: 'a held, b held, c held', acquire: 'slow' },
     { see: 'a held, b held, c held, d held' },
   ]);
   expect(outcome).toBe('held (held): sync abcd');
 });
 
-it('does not retry from a holder that has appeared since the latest review', async () => {
+it('does not retry from a holder that has returned since the latest review', async () => {
   const { outcome } = await play([
-    { copies: 3, own: empty, see: 'a held, b held', acquire: 'deaf', ms: 1_000 },
+    { copies: 3, own: empty, see: 'a held, b held, c old', acquire: 'deaf', ms: 1_000 },
     // The aborted call ends 10 ms after the next step, and the review follows 10 ms later.
     { see: 'a held', ms: 99_030 },
     { see: 'a held minority, c held minority', acquire: 'works' },
@@ -60,14 +69,21 @@ it('does not retry from a holder that has appeared since the latest review', asy
   expect(outcome).toBe('acquiring (wanted):');
 });
 
+it('recognises only the latest 1,024 processes that have gone', () => {
+  const arrivals = new Arrivals(new Time(), () => {});
+  const text = Array.from({ length: 1_025 }, (_, at) => `n${at} held`).join(', ');
+  const peers = new Map(instancesOf(text, 3).map((one) => [peerOf(one)!.member, peerOf(one)!]));
+  for (const listed of [peers, new Map(), peers]) arrivals.update(listed);
+  expect([...peers.keys()].findLastIndex((member) => !arrivals.isReturning(member))).toBe(0);
+});
+
 it('leaves no timer running when it is closed', async () => {
   const time = new Time();
   const server = new Server(time, 'me', { count: 1, copies: 3 });
   const calls = { saveNote() {}, acquire() {}, sync() {}, release() {} };
   await server.partitions.own({ id: 'log', note: undefined, ...empty, ...calls });
-  await time.run(3_000);
   server.see(instancesOf('a held, b held', 3));
-  await time.run(100);
+  await time.run(500);
   expect(time.timerCount).toBeGreaterThan(0);
   server.partitions.close();
   await time.run(0);

@@ -97,3 +97,8 @@ it.each([
   const { server } = await play([{ copies: 3, see, own: { stored: [] } }]);
   expect(server.partitions.stateOf(0)).toBe(state);
 });
+
+it.for(['a,b', [{ node: 'a' }]])('quorumOf refuses %j as the list of nodes', async (asked) => {
+  const { server } = await play([{ copies: 3, see: 'a held, b held' }]);
+  expect(() => server.partitions.quorumOf(0, asked as never)).toThrow('array of strings');
+});
