@@ -81,7 +81,7 @@ export class Arrivals {
   #next({ member, process, instance, claim }: Peer, now: number): Arrival {
     const before = this.#byMember.get(member);
     const text = instance.meta[partitionsMetaKey];
-    if (before?.process === process && before.text === text) return before;
+    if (before !== undefined && before.text === text) return before;
     const all = [...claim.held, ...claim.surplus];
     if (before !== undefined) {
       const held = new Set(all.filter((partition) => before.held.has(partition)));

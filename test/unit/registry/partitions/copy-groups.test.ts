@@ -41,6 +41,7 @@ it.each<[string, copies: number, Step, group: string]>([
 
 it.each<[Step, group: string]>([
   [{ see: 'a held, b held, c held', sync: 'hangs' }, 'a b me'],
+  [{ see: 'a held, b held, c held stale', sync: 'hangs' }, 'a b me'],
   [{ see: 'a held, b held unsynced, c held' }, 'a b me'],
   [{ see: 'a held, b held, c held' }, 'a b c me'],
 ])('one that appears as a holder joins the group when all have synced: %j', async (step, group) => {
