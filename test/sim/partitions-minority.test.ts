@@ -63,6 +63,19 @@ it.for([
   },
 );
 
+it.for([1, 10, 100].flatMap((syncMs) => [0, 20, 300].map((gapMs) => ({ syncMs, gapMs }))))(
+  'the last server goes on if the other two stop $gapMs ms apart, and a sync takes $syncMs ms',
+  async ({ syncMs, gapMs }) => {
+    const own = () => ({ sync: () => pause(syncMs) });
+    const { cluster, at, all } = await diskCluster({ nodes: abc, copies: 3, own });
+    await cluster.play({ steps: [{ kind: 'stop', node: 'b' }] });
+    await cluster.run(gapMs);
+    await cluster.stop('c');
+    await cluster.run(30_000);
+    expect(all.filter((partition) => !at('a').partitions.holds(partition))).toEqual([]);
+  },
+);
+
 describe('a server with an unused disk', () => {
   it('is ready only when the next server can be killed', async () => {
     const setting: DiskSetting = { nodes: abc, copies: 3 };
