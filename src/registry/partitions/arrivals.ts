@@ -30,6 +30,7 @@ export class Arrivals {
   readonly #wake: () => void;
   readonly #gone = new Set<string>();
   #byMember = new Map<string, Arrival>();
+  #withdrawnUntil = -Infinity;
   #cancelWake: (() => void) | undefined;
 
   constructor(clock: Clock, wake: () => void) {
@@ -53,6 +54,7 @@ export class Arrivals {
     this.stop();
     const ends = [...this.#byMember.values()]
       .flatMap(({ doubtedUntil, returningUntil }) => [doubtedUntil, returningUntil])
+      .concat(this.#withdrawnUntil)
       .filter((end) => end > now);
     if (ends.length === 0) return;
     this.#cancelWake = this.#clock.after(Math.ceil(Math.min(...ends) - now), this.#wake);
@@ -71,6 +73,16 @@ export class Arrivals {
   /** Whether an instance has just come back without a restart, as after a cut. */
   isReturning(member: string): boolean {
     return (this.#byMember.get(member)?.returningUntil ?? Infinity) > this.#clock.now();
+  }
+
+  /** Notes that this instance has ceased to hold a partition. An `update` must follow. */
+  withdraw(): void {
+    this.#withdrawnUntil = this.#clock.now() + refreshMs;
+  }
+
+  /** Whether the claims of the others may still count this instance as a holder. */
+  get hasJustWithdrawn(): boolean {
+    return this.#withdrawnUntil > this.#clock.now();
   }
 
   stop(): void {

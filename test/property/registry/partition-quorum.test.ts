@@ -205,7 +205,20 @@ const safetyStories: readonly QuorumStory[] = [
       ['cut', 491, settledMs],
     ],
   },
-  // The same, if all the sources are back from a cut.
+  // A copy that is outnumbered does not return at once through a holder that has counted on it.
+  {
+    copies: 5,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [50],
+    detectionMs: 8_000,
+    steps: [
+      ['cut', 106, 4_000],
+      ['remove', 157, 17_000],
+      ['cut', 488, 12_000],
+    ],
+  },
+  // No new copy is made if all the sources are back from a cut.
   {
     copies: 3,
     spare: 4,
