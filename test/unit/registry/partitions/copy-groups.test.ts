@@ -99,6 +99,15 @@ it.each([
   expect(server.partitions.stateOf(0)).toBe(state);
 });
 
+it.each([
+  ['a held minority withB, b held minority, c held minority', false],
+  ['a held minority withB, b held minority, c held minority suspect', true],
+])('beside "%s", a copy that belongs elsewhere tries to return: %s', async (see, returns) => {
+  const first = { copies: 3, see, self: { weight: 0 }, own: { note: noteWith('a', 'b') } };
+  const { server } = await play([{ ...first, sync: 'hangs' }]);
+  expect(server.partitions.stateOf(0)).toBe(returns ? 'acquiring' : 'dormant');
+});
+
 it.for(['a,b', [{ node: 'a' }]])('quorumOf refuses %j as the list of nodes', async (asked) => {
   const { server } = await play([{ copies: 3, see: 'a held, b held' }]);
   expect(() => server.partitions.quorumOf(0, asked as never)).toThrow('array of strings');
