@@ -7,7 +7,7 @@ import { encodeNote } from '../../../../src/registry/partitions/disk-note.ts';
 import { peerOf } from '../../../../src/registry/partitions/peers.ts';
 import { play } from './scene.ts';
 import type { Step } from './scene.ts';
-import { instancesOf, Server, Time } from './world.ts';
+import { instancesOf, Time } from './world.ts';
 
 const empty = { stored: [], startEmpty: 'never' } as const;
 const group = ['a', 'b', 'me'].map((node) => JSON.stringify([node, 'log']));
@@ -69,6 +69,21 @@ it('does not retry from a holder that has returned since the latest review', asy
   expect(outcome).toBe('acquiring (wanted):');
 });
 
+it.each([
+  [900, false],
+  [1_200, true],
+])(
+  '%i ms after it was outnumbered, a copy has returned through a holder: %s',
+  async (ms, holds) => {
+    const { server } = await play([
+      { copies: 3, own: { stored: [] }, see: 'a held, b held' },
+      { see: 'a held, b held, c held surplus', sync: 'hangs' },
+      { see: 'c held enough', ms },
+    ]);
+    expect(server.partitions.holds(0)).toBe(holds);
+  },
+);
+
 it('recognises only the latest 1,024 processes that have gone', () => {
   const arrivals = new Arrivals(new Time(), () => {});
   const text = Array.from({ length: 1_025 }, (_, at) => `n${at} held`).join(', ');
@@ -77,13 +92,17 @@ it('recognises only the latest 1,024 processes that have gone', () => {
   expect([...peers.keys()].findLastIndex((member) => !arrivals.isReturning(member))).toBe(0);
 });
 
-it('leaves no timer running when it is closed', async () => {
-  const time = new Time();
-  const server = new Server(time, 'me', { count: 1, copies: 3 });
-  const calls = { saveNote() {}, acquire() {}, sync() {}, release() {} };
-  await server.partitions.own({ id: 'log', note: undefined, ...empty, ...calls });
-  server.see(instancesOf('a held, b held', 3));
-  await time.run(500);
+it.each<[string, Step[]]>([
+  ['a holder has just appeared', [{ copies: 3, own: empty, see: 'a held, b held', ms: 500 }]],
+  [
+    'a drain lingers',
+    [
+      { copies: 3, own: empty, see: 'a held, b held' },
+      { self: { mode: 'draining' }, ms: 1_500 },
+    ],
+  ],
+])('leaves no timer running if it is closed while %s', async (_, steps) => {
+  const { server, time } = await play(steps);
   expect(time.timerCount).toBeGreaterThan(0);
   server.partitions.close();
   await time.run(0);
