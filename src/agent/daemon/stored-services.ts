@@ -18,6 +18,9 @@ export interface StoredService extends SavedService {
   readonly declaredMode?: ServiceMode;
 }
 
+/** The file encodes each object only once, so a configured service keeps its object until it changes. */
+const converted = new WeakMap<SavedService, { input: ServiceInput; stored: StoredService }>();
+
 /**
  * Converts services to the form that is saved on disk. Fields from the configuration are not saved, because the agent
  * reads the configuration again at each start.
@@ -31,9 +34,11 @@ export function storedServices(
     const { service, id } = one.input;
     const input = declared.get(id);
     if (input === undefined) return one;
+    const known = converted.get(one);
+    if (known?.input === input) return known.stored;
     const checks = addedChecks(input, one);
     const added = checks.map(({ name = '' }) => name);
-    return definedFields<StoredService>({
+    const stored = definedFields<StoredService>({
       input: { service, id, checks },
       added,
       maintenance: one.maintenance,
@@ -41,6 +46,8 @@ export function storedServices(
       statuses: one.statuses,
       declaredMode: input.mode ?? 'serving',
     });
+    converted.set(one, { input, stored });
+    return stored;
   });
 }
 

@@ -27,6 +27,14 @@ function restart(one: SavedService, before: ServiceInput[], after: ServiceInput[
   return restorationOf(stored, { declarations, scriptChecks: false, hasRebooted: false, ...rules });
 }
 
+it('a configured service is stored as the same object until it or its configuration changes', () => {
+  const store = (one: SavedService, input: ServiceInput) =>
+    storedServices([one], declaring(input))[0];
+  expect(store(saved, web)).toBe(store(saved, web));
+  expect(store({ ...saved, maintenance: 'other' }, web)?.maintenance).toBe('other');
+  expect(store(saved, { ...web, mode: 'maintenance' })?.declaredMode).toBe('maintenance');
+});
+
 describe('after a restart', () => {
   it('the service of a client is as it was', () => {
     expect(restart(saved, [], [])).toEqual({ declared: [], registered: [saved], scripts: [] });
