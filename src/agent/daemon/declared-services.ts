@@ -103,11 +103,9 @@ export class DeclaredServices {
     for (const check of nodeChecks) {
       await attempt('checks', check.name, () => this.#followCheck(check));
     }
-    const outcomes = await inBatches([...wanted], ([id, input]) =>
-      this.#followService(id, input).catch(() => 'refused' as const),
-    );
-    for (const [index, [id, input]] of [...wanted].entries()) {
-      const outcome = outcomes[index];
+    const outcomes = await this.#followServices(wanted);
+    for (const [id, input] of wanted) {
+      const outcome = outcomes.get(id);
       // A service may need what another has given up meanwhile: the id of a check, or room within a limit.
       await attempt('services', id, async () =>
         outcome === 'refused' ? this.#followService(id, input) : outcome,
@@ -115,6 +113,27 @@ export class DeclaredServices {
     }
     if (refusals[0] !== undefined) throw refusals[0];
     return changes;
+  }
+
+  /** Changes the services together. One that takes over the id of another's check goes later, or it would get another id. */
+  async #followServices(
+    wanted: ReadonlyMap<string, ServiceInput>,
+  ): Promise<ReadonlyMap<string, Change | 'refused'>> {
+    const outcomes = new Map<string, Change | 'refused'>();
+    const rest = new Map(wanted);
+    const isStillHeld = (checkId: string): boolean => {
+      const holder = this.#registry.own.check(checkId)?.registration;
+      const next = holder && rest.get(holder.id);
+      return next !== undefined && !checkIdsOf(next).includes(checkId);
+    };
+    while (rest.size > 0) {
+      const free = [...rest].filter(([, input]) => !checkIdsOf(input).some(isStillHeld));
+      await inBatches(free.length > 0 ? free : [...rest].slice(0, 1), async ([id, input]) => {
+        outcomes.set(id, await this.#followService(id, input).catch(() => 'refused' as const));
+        rest.delete(id);
+      });
+    }
+    return outcomes;
   }
 
   async #remove(
@@ -172,6 +191,11 @@ export class DeclaredServices {
 }
 
 type Change = 'added' | 'changed' | undefined;
+
+/** The ids that a service's checks ask for. */
+function checkIdsOf({ checks = [] }: ServiceInput): readonly string[] {
+  return checks.flatMap(({ id, name }) => id ?? name ?? []);
+}
 
 /**
  * Registers a service, or updates the registration that has the same id. If that registration has a different service

@@ -22,7 +22,9 @@ async function open(services: readonly ServiceInput[]) {
 
 it('a reload of many services reads the state of all only a few times', async () => {
   const names = Array.from({ length: 200 }, (_, at) => `service-${at}`);
-  const tagged = (tag: string) => names.map((service) => ({ service, port: 80, tags: [tag] }));
+  const checksOf = (service: string) => ['ready', service].map((name) => ({ name, ttlMs: 60_000 }));
+  const tagged = (tag: string) =>
+    names.map((service) => ({ service, port: 80, tags: [tag], checks: checksOf(service) }));
   const { registry, reload } = await open(tagged('old'));
   const saved = vi.spyOn(registry.own, 'saved');
   expect(await reload(tagged('new'))).toEqual({ added: [], removed: [], changed: names });
@@ -42,4 +44,23 @@ it.each([
   const { registry, reload } = await open(withCheckAt(from));
   expect(await reload(withCheckAt(to))).toMatchObject({ changed: ['a', 'b'] });
   expect(registry.own.check('disk')?.registration.id).toBe(to);
+});
+
+it.each([
+  ['to a later service', { a: 'x', b: '' }, { a: '', b: 'x' }, { b: 'x' }],
+  ['to an earlier one', { a: '', b: 'x' }, { a: 'x', b: '' }, { a: 'x' }],
+  ['to a new one', { a: 'x' }, { a: '', b: 'x' }, { b: 'x' }],
+  ['along a chain', { a: 'x', b: 'y', c: '' }, { a: '', b: 'x', c: 'y' }, { b: 'x', c: 'y' }],
+  ['in a circle', { a: 'x', b: 'y' }, { a: 'y', b: 'x' }, { a: 'service:a', b: 'x' }],
+])('a check whose name is its id moves %s', async (_, before, after, ids) => {
+  const declared = (checks: Record<string, string>) =>
+    Object.entries(checks).map(([service, name]) => ({
+      service,
+      checks: name === '' ? [] : [{ name, ttlMs: 60_000 }],
+    }));
+  const { registry, reload } = await open(declared(before));
+  await reload(declared(after));
+  for (const [service, id] of Object.entries(ids)) {
+    expect(registry.own.check(id)?.registration.id).toBe(service);
+  }
 });
