@@ -21,7 +21,9 @@ interface Arrival {
   /** The partitions that the instance has held ever since. */
   readonly held: ReadonlySet<number>;
   readonly doubtedUntil: number;
-  readonly returningUntil: number;
+  readonly recentUntil: number;
+  /** Whether the same process had been listed before. */
+  readonly isBack: boolean;
 }
 
 /** Each question has the cautious answer for an instance that is stale, or has appeared since the latest `update`. */
@@ -53,7 +55,7 @@ export class Arrivals {
     }
     this.stop();
     const ends = [...this.#byMember.values()]
-      .flatMap(({ doubtedUntil, returningUntil }) => [doubtedUntil, returningUntil])
+      .flatMap(({ doubtedUntil, recentUntil }) => [doubtedUntil, recentUntil])
       .concat(this.#withdrawnUntil)
       .filter((end) => end > now);
     if (ends.length === 0) return;
@@ -70,9 +72,14 @@ export class Arrivals {
     return (this.#byMember.get(member)?.doubtedUntil ?? Infinity) > this.#clock.now();
   }
 
+  /** Whether an instance has appeared so recently that it may count on others that this one has never reached. */
+  isRecent(member: string): boolean {
+    return (this.#byMember.get(member)?.recentUntil ?? Infinity) > this.#clock.now();
+  }
+
   /** Whether an instance has just come back without a restart, as after a cut. */
   isReturning(member: string): boolean {
-    return (this.#byMember.get(member)?.returningUntil ?? Infinity) > this.#clock.now();
+    return this.isRecent(member) && this.#byMember.get(member)?.isBack !== false;
   }
 
   /** Notes that this instance has ceased to hold a partition. An `update` must follow. */
@@ -99,7 +106,8 @@ export class Arrivals {
       const held = new Set(all.filter((partition) => before.held.has(partition)));
       return { ...before, process, text, held, doubtedUntil: -Infinity };
     }
-    const returningUntil = this.#gone.delete(process) ? now + noticeMs : -Infinity;
-    return { process, text, held: new Set(all), doubtedUntil: now + refreshMs, returningUntil };
+    const isBack = this.#gone.delete(process);
+    const [doubtedUntil, recentUntil] = [now + refreshMs, now + noticeMs];
+    return { process, text, held: new Set(all), doubtedUntil, recentUntil, isBack };
   }
 }

@@ -2,6 +2,7 @@
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import type { OwnOptions } from '../../../src/registry/partitions/api.ts';
+import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
 import { Server, Time } from '../../unit/registry/partitions/world.ts';
 import { LaggingNetwork } from './lagging-network.ts';
 
@@ -10,6 +11,9 @@ export interface FleetOptions {
   readonly copies: number;
   /** How long it takes to copy a file. */
   readonly copyMs: number;
+  readonly syncMs?: number;
+  /** How long it takes to save the note. */
+  readonly saveMs?: number;
   /** How late each server hears of the others. The list repeats. */
   readonly lagsMs: readonly number[];
   readonly detectionMs?: number;
@@ -24,14 +28,15 @@ export interface Disk {
   readonly files: Map<number, Set<number>>;
 }
 
-const saveMs = 10;
-const syncMs = 100;
+const openMs = 10;
 
 export class DiskFleet {
   readonly time = new Time();
   readonly network: LaggingNetwork;
   readonly disks: Disk[] = [];
-  /** When a server last began or ceased to hold a partition. */
+  /** The files that were being copied while the note said that they were whole. */
+  readonly trustedHalves: string[] = [];
+  /** When a server last finished a copy, or began or ceased to hold a partition. */
   changedAt = 0;
   readonly #options: FleetOptions;
   #serial = 0;
@@ -111,6 +116,7 @@ export class DiskFleet {
 
   #callsOf(disk: Disk, server: Server): OwnOptions {
     const { files } = disk;
+    const { copyMs, syncMs = 100, saveMs = 10 } = this.#options;
     const work = async (ms: number): Promise<void> => {
       await this.time.pause(ms);
       if (disk.server !== server) throw new Error('the process has ended');
@@ -129,12 +135,15 @@ export class DiskFleet {
         disk.note = text;
       },
       acquire: async (partition, { from }) => {
+        const isNoted = disk.note && parseNote('note', disk.note).groups.has(partition);
+        if (isNoted && !files.has(partition)) this.trustedHalves.push(`${disk.name} ${partition}`);
         const file = files.get(partition) ?? new Set();
         files.set(partition, file);
         const records = from.flatMap((holder) => [...fileOf(holder, partition)]);
-        await work(from.length > 0 ? this.#options.copyMs : saveMs);
+        await work(from.length > 0 ? copyMs : openMs);
         for (const holder of from) fileOf(holder, partition);
         for (const record of records) file.add(record);
+        this.changedAt = this.time.now();
       },
       sync: async (partition, { to }) => {
         const records = [...(files.get(partition) ?? [])];

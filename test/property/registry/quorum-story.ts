@@ -1,5 +1,6 @@
 /** Plays faults on a fleet with disks, and notes each stale read and each partition that waits without need. */
 
+import type { Server } from '../../unit/registry/partitions/world.ts';
 import { DiskFleet } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
 
@@ -16,6 +17,9 @@ export const actions = [
   'allowed stop',
   'add',
   'remove',
+  'stop that times out',
+  'stop all',
+  'maintenance',
 ] as const;
 
 /** `pick` chooses a server. For a cut, its bits choose several. */
@@ -24,6 +28,8 @@ export type Step = readonly [action: (typeof actions)[number], pick: number, wai
 export interface QuorumStory extends Omit<FleetOptions, 'count'> {
   /** The servers at the start, beyond `copies`. */
   readonly spare: number;
+  /** The time before the first step. By default, the cluster has long been created by then. */
+  readonly startMs?: number;
   readonly steps: readonly Step[];
 }
 
@@ -42,6 +48,10 @@ export async function playQuorumStory(story: QuorumStory): Promise<Outcome> {
   const stage = new Stage(story);
   await stage.play();
   return stage.outcome;
+}
+
+function isInMaintenance({ instance }: Server): boolean {
+  return instance.mode === 'maintenance';
 }
 
 class Stage {
@@ -66,9 +76,9 @@ class Stage {
   }
 
   async play(): Promise<void> {
-    const { copies, spare, steps } = this.#story;
+    const { copies, spare, startMs = 8_000, steps } = this.#story;
     for (let made = 0; made < copies + spare; made += 1) await this.#fleet.add();
-    await this.#pass(8_000);
+    await this.#pass(startMs);
     const recovery: Step[] = [
       ['heal', 0, 21_000],
       ['start all', 0, settledMs],
@@ -80,6 +90,8 @@ class Stage {
       if (waitMs >= settledMs) this.#demandHolders();
     }
     this.#demandAllCopies();
+    for (const file of this.#fleet.trustedHalves)
+      this.outcome.staleReads.push(`a crash would have let the half-copied file ${file} serve`);
     for (const disk of this.#fleet.disks) this.#fleet.end(disk, 'crashed');
   }
 
@@ -100,11 +112,12 @@ class Stage {
       case 'start':
         return off && fleet.start(off);
       case 'start all':
+        for (const { server } of running)
+          if (isInMaintenance(server)) server.change({ mode: 'serving' });
         for (const disk of down) await fleet.start(disk);
         return;
       case 'cut':
-        // The manual's exception: a cut within a second of a change of holders.
-        while (fleet.time.now() - fleet.changedAt < 1_000) await this.#pass(250);
+        await this.#untilCalm();
         return fleet.network.cut(
           fleet.disks.flatMap(({ name }, at) => ((pick >> at) & 1 ? name : [])),
         );
@@ -113,6 +126,13 @@ class Stage {
       case 'planned restart':
       case 'remove':
         return up && this.#stop(up, action === 'planned restart');
+      case 'stop that times out':
+        return up && this.#stopEarly(up);
+      case 'stop all':
+        return running.forEach((disk) => this.#stop(disk, false));
+      case 'maintenance':
+        if (up?.server.instance.mode === 'serving') up.server.change({ mode: 'maintenance' });
+        return;
       case 'allowed stop':
         return this.#stopIfAllowed(pick);
       case 'add': {
@@ -123,6 +143,19 @@ class Stage {
       }
       default:
         return action satisfies never;
+    }
+  }
+
+  /** The manual's exception: a cut within a second of a change of holders. */
+  async #untilCalm(): Promise<void> {
+    const fleet = this.#fleet;
+    const deadline = fleet.time.now() + 4 * settledMs;
+    while (fleet.time.now() - fleet.changedAt < 1_000) {
+      if (fleet.time.now() > deadline)
+        return void this.outcome.needlessWaits.push(
+          `before ${this.#step}, the holders never settle`,
+        );
+      await this.#pass(250);
     }
   }
 
@@ -139,6 +172,16 @@ class Stage {
           this.#disksOf[partition]!.latest.delete(disk);
       }
       this.#fleet.end(disk, 'left');
+    });
+  }
+
+  /** The process leaves before its hand-over has begun. */
+  #stopEarly(disk: Disk): void {
+    const { server } = disk;
+    if (server?.instance.mode !== 'serving') return;
+    void server.stop();
+    this.#fleet.time.after(700, () => {
+      if (disk.server === server) this.#fleet.end(disk, 'left');
     });
   }
 
@@ -160,11 +203,14 @@ class Stage {
 
   #demandHolders(): void {
     const { running, network } = this.#fleet;
+    const reaches = (from: string, to: string): boolean => {
+      const server = network.reach(from, to);
+      return server !== undefined && !isInMaintenance(server);
+    };
     for (const partition of all) {
       const meetsMost = ({ name }: Disk): boolean =>
         Object.values(this.#disksOf[partition]!).every(
-          (disks) =>
-            [...disks].filter((disk) => network.reach(name, disk.name)).length > disks.size / 2,
+          (disks) => [...disks].filter((disk) => reaches(name, disk.name)).length > disks.size / 2,
         );
       if (!running.some(meetsMost)) continue;
       this.outcome.counts.majorities += 1;
@@ -223,7 +269,8 @@ class Stage {
     const isSound = ({ name, server }: Disk): boolean =>
       server?.claim?.unsynced.has(partition) === false &&
       network.reach(name, holders[0]!.name) !== undefined;
-    if (holders.length >= this.#story.copies && holders.every(isSound)) {
+    const needed = Math.min(this.#story.copies, latest.size);
+    if (holders.length > 0 && holders.length >= needed && holders.every(isSound)) {
       latest.clear();
       if (time.now() - changedAt > 1_000) earlier.clear();
     }

@@ -1,0 +1,58 @@
+/** Whatever the other servers publish, a copy forgets only disks whose writes others have, and keeps no empty one. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
+import { nodeOfMember } from '../../../src/registry/partitions/peers.ts';
+import { cases } from '../../support/runner/cases.ts';
+import { play } from '../../unit/registry/partitions/scene.ts';
+
+const states = {
+  sound: ['held'],
+  unsure: ['held suspect', 'held critical'],
+  unsynced: ['held unsynced'],
+  stopping: ['held draining'],
+  left: ['draining stored'],
+  withCopy: ['stored', 'draining stored wanted', 'draining stored unsynced', 'restarting stored'],
+  empty: ['wanted'],
+  away: [''],
+} as const;
+type Kind = keyof typeof states;
+
+const names = ['a', 'b', 'c', 'd', 'e'];
+const other = fc
+  .constantFrom<Kind>('sound', 'sound', ...(Object.keys(states) as Kind[]))
+  .chain((kind) => fc.constantFrom<string>(...states[kind]).map((words) => ({ kind, words })));
+
+it('a copy forgets a disk only if that has left, is empty or is replaced', async () => {
+  const others = fc.array(other, { minLength: names.length, maxLength: names.length });
+  const property = fc.asyncProperty(others, fc.boolean(), async (all, isStopping) => {
+    let note = '';
+    const own = { stored: [], saveNote: (text: string) => (note = text) };
+    const see = all.flatMap(({ words }, at) => (words ? `${names[at]} ${words}` : [])).join(', ');
+    const self = { mode: isStopping ? 'draining' : 'serving' } as const;
+    await play([
+      { copies: 4, own, see: 'a held, b held, c held' },
+      { see: names.map((name) => `${name} held surplus`).join(', ') },
+      { see, self, ms: 500 },
+    ]);
+    const group = parseNote('note', note).groups.get(0)?.map(nodeOfMember) ?? [];
+    const count = (...kinds: Kind[]) => all.filter(({ kind }) => kinds.includes(kind)).length;
+    const hasHeir = !isStopping || count('sound', 'unsynced') > 0;
+    const left = hasHeir ? count('left') : 0;
+    const isSynced = count('unsynced') === 0;
+    const copies = 1 + count('sound', 'unsynced', 'stopping') + left;
+    for (const [at, { kind }] of all.entries()) {
+      const mayGo =
+        (copies >= 4 && (isSynced || left > 0)) ||
+        (kind === 'left' && hasHeir) ||
+        (kind === 'empty' && isSynced);
+      if (!mayGo) expect(group, see).toContain(names[at]);
+    }
+    // One former holder may stay, to break a tie.
+    const empty = names.filter((name, at) => all[at]?.kind === 'empty' && group.includes(name));
+    if (isSynced) expect(empty.length, see).toBeLessThanOrEqual(group.length % 2);
+  });
+  await fc.assert(property, { numRuns: cases(1_000) });
+});

@@ -1,0 +1,240 @@
+/** In each of these stories, a partition waits without need if one rule is taken out. */
+
+import { settledMs } from './quorum-story.ts';
+import type { QuorumStory } from './quorum-story.ts';
+
+export const livenessStories: readonly QuorumStory[] = [
+  // A group forgets a member whose copy is replaced.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2_500,
+    lagsMs: [50, 300],
+    steps: [
+      ['allowed stop', 42, settledMs],
+      ['cut', 171, 12_000],
+      ['start all', 356, settledMs],
+    ],
+  },
+  // It does so at once, even within `graceMs`.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [300, 300, 1],
+    steps: [
+      ['add', 464, 1_000],
+      ['power loss', 92, 12_000],
+      ['cut', 88, settledMs],
+    ],
+  },
+  // A disk stays the same member under a new name.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50, 1],
+    steps: [
+      ['power loss of all', 358, 0],
+      ['start under a new name', 290, 12_000],
+      ['cut', 434, 1_000],
+      ['start all', 322, settledMs],
+    ],
+  },
+  // A disk gets its note before its first file.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [300],
+    detectionMs: 8_000,
+    steps: [
+      ['crash', 371, 4_000],
+      ['add', 253, 0],
+      ['cut', 158, 12_000],
+      ['planned restart', 470, 4_000],
+    ],
+  },
+  // A new copy serves only when the note has it.
+  {
+    copies: 4,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    syncMs: 2_500,
+    saveMs: 800,
+    steps: [
+      ['add', 306, 0],
+      ['remove', 52, 1_000],
+      ['power loss of all', 70, settledMs],
+      ['cut', 348, 1_000],
+      ['start all', 110, settledMs],
+    ],
+  },
+  // Nobody waits for a file whose creation was cut short.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [1, 50, 50],
+    startMs: 30,
+    saveMs: 800,
+    detectionMs: 8_000,
+    steps: [
+      ['start', 57, 1_000],
+      ['power loss of all', 493, 1_000],
+    ],
+  },
+  // A few holders say that they are enough to copy from.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2_500,
+    lagsMs: [50, 300],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['remove', 45, settledMs],
+      ['remove', 371, settledMs],
+    ],
+  },
+  // The last copies serve, wherever they belong.
+  {
+    copies: 4,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50],
+    detectionMs: 8_000,
+    steps: [
+      ['add', 443, 4_000],
+      ['allowed stop', 358, 12_000],
+      ['power loss of all', 412, 1_000],
+      ['add', 81, 300],
+    ],
+  },
+  // A former holder does not return beside as many holders as `copies`.
+  {
+    copies: 3,
+    spare: 4,
+    copyMs: 50,
+    lagsMs: [1, 300],
+    detectionMs: 8_000,
+    steps: [
+      ['start', 74, 17_000],
+      ['remove', 508, 300],
+      ['start', 129, settledMs],
+      ['cut', 488, settledMs],
+      ['cut', 431, 17_000],
+      ['cut', 386, 4_000],
+      ['start', 433, 300],
+      ['heal', 315, 1_000],
+      ['cut', 256, 4_000],
+    ],
+  },
+  // A group forgets a server that has handed over.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [50, 50, 300],
+    detectionMs: 8_000,
+    steps: [
+      ['add', 440, settledMs],
+      ['remove', 214, 0],
+      ['remove', 234, 300],
+      ['remove', 139, 0],
+    ],
+  },
+  // A server that has handed over does not return during its stop.
+  {
+    copies: 5,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1, 300],
+    detectionMs: 8_000,
+    steps: [
+      ['crash', 425, 12_000],
+      ['remove', 86, 0],
+      ['remove', 427, settledMs],
+      ['start', 324, 12_000],
+      ['crash', 155, settledMs],
+    ],
+  },
+  // A copy that is made from a served partition forgets its old group.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2_500,
+    lagsMs: [50, 300],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['remove', 45, settledMs],
+      ['remove', 371, settledMs],
+      ['add', 146, 1_000],
+      ['remove', 286, 12_000],
+      ['start', 303, settledMs],
+    ],
+  },
+  // A group changes only when all holders have synced.
+  {
+    copies: 4,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [300, 1],
+    syncMs: 1_000,
+    steps: [
+      ['remove', 275, settledMs],
+      ['add', 71, 12_000],
+      ['add', 139, settledMs],
+      ['cut', 396, settledMs],
+      ['heal', 360, 1_000],
+      ['add', 57, 4_000],
+      ['cut', 448, 12_000],
+    ],
+  },
+  // A holder in maintenance does not join a group.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [50, 1],
+    steps: [
+      ['maintenance', 106, 300],
+      ['cut', 90, 4_000],
+      ['remove', 83, 12_000],
+      ['heal', 433, 1_000],
+      ['remove', 323, settledMs],
+      ['cut', 498, settledMs],
+    ],
+  },
+  // A copy that may resume does not wait for holders that have just appeared.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['power loss', 338, 4_000],
+      ['cut', 411, 4_000],
+      ['remove', 305, 12_000],
+      ['remove', 197, settledMs],
+    ],
+  },
+  // A holder lets its members resume while another holder keeps them from copying.
+  {
+    copies: 4,
+    spare: 0,
+    copyMs: 2_500,
+    lagsMs: [300, 300, 50],
+    steps: [
+      ['crash', 274, settledMs],
+      ['remove', 407, 1_000],
+      ['remove', 277, 12_000],
+      ['remove', 407, 0],
+      ['start', 503, 1_000],
+      ['start', 402, 1_000],
+      ['start', 161, 1_000],
+    ],
+  },
+];
