@@ -193,21 +193,6 @@ export const livenessStories: readonly QuorumStory[] = [
       ['cut', 448, 12_000],
     ],
   },
-  // A holder in maintenance does not join a group.
-  {
-    copies: 5,
-    spare: 1,
-    copyMs: 2_500,
-    lagsMs: [50, 1],
-    steps: [
-      ['maintenance', 106, 300],
-      ['cut', 90, 4_000],
-      ['remove', 83, 12_000],
-      ['heal', 433, 1_000],
-      ['remove', 323, settledMs],
-      ['cut', 498, settledMs],
-    ],
-  },
   // A copy that may resume does not wait for holders that have just appeared.
   {
     copies: 5,

@@ -269,4 +269,34 @@ export const safetyStories: readonly QuorumStory[] = [
       ['add', 351, 300],
     ],
   },
+  // A new holder joins the group even if it is in maintenance.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [50],
+    steps: [
+      ['add', 250, settledMs],
+      ['add', 261, settledMs],
+      ['maintenance', 320, 1_000],
+      ['remove', 254, 1_000],
+      ['cut', 252, 1_000],
+      ['add', 197, 1_000],
+    ],
+  },
+  // Copies that have missed a hand-over in maintenance are no quorum until they are synced.
+  {
+    copies: 4,
+    spare: 1,
+    copyMs: 2_500,
+    lagsMs: [1],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['maintenance', 431, 12_000],
+      ['maintenance', 128, 4_000],
+      ['remove', 319, 300],
+      ['remove', 465, 12_000],
+    ],
+  },
 ];

@@ -43,6 +43,7 @@ it.each<[Step, group: string]>([
   [{ see: 'a held, b held, c held', sync: 'hangs' }, 'a b me'],
   [{ see: 'a held, b held, c held stale', sync: 'hangs' }, 'a b me'],
   [{ see: 'a held, b held unsynced, c held' }, 'a b me'],
+  [{ see: 'a held, b held, c held critical' }, 'a b me'],
   [{ see: 'a held, b held, c held' }, 'a b c me'],
 ])('one that appears as a holder joins the group when all have synced: %j', async (step, group) => {
   let note = '';
@@ -82,6 +83,48 @@ it('a member that has gone on only with a holder that has forgotten this disk do
   const see = 'a stored withB, b held minority, c stored remembering';
   const { server } = await play([{ copies: 3, see, own: { note: noteWith('a', 'b', 'c') } }]);
   expect(server.partitions.stateOf(0)).toBe('acquiring');
+});
+
+it('a copy that resumes fetches from the holders that are there', async () => {
+  const first = {
+    copies: 3,
+    see: 'a held minority remembering',
+    own: { note: noteWith('a', 'b') },
+  };
+  expect((await play([first])).outcome).toBe('held (held): acquire a, sync a');
+});
+
+it('an heir that fails after the hand-over stays in the group', async () => {
+  let note = '';
+  const own = { stored: [], saveNote: (text: string) => (note = text) };
+  await play([
+    { copies: 3, see: 'a held, b held', own },
+    { self: { mode: 'draining' } },
+    { see: 'a held enough' },
+  ]);
+  expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember)).toEqual(['a', 'b', 'me']);
+});
+
+it.each<[Step, quorum: number]>([
+  [{ sync: 'hangs' }, 3],
+  [{}, 2],
+])(
+  'a copy that has missed a hand-over in maintenance needs all answers until it is synced: %j',
+  async (step, quorum) => {
+    const { server } = await play([
+      { copies: 3, see: 'a held, b held', own: { stored: [] } },
+      { see: 'a draining stored, b held, c held', self: { mode: 'maintenance' } },
+      { see: 'b held, c held restarted', self: { mode: 'serving' }, ...step },
+    ]);
+    expect(server.partitions.quorumOf(0)).toBe(quorum);
+  },
+);
+
+it('a copy publishes no group while too few members have a copy to resume', async () => {
+  const { server } = await play([
+    { copies: 3, see: 'a wanted', own: { note: noteWith('a', 'b') } },
+  ]);
+  expect(server.claim?.groups.size).toBe(0);
 });
 
 it('a copy publishes its whole group, also the members that are away', async () => {
