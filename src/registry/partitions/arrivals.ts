@@ -32,7 +32,7 @@ export class Arrivals {
   readonly #wake: () => void;
   readonly #gone = new Set<string>();
   #byMember = new Map<string, Arrival>();
-  #withdrawnUntil = -Infinity;
+  #changedUntil = -Infinity;
   #cancelWake: (() => void) | undefined;
 
   constructor(clock: Clock, wake: () => void) {
@@ -56,7 +56,7 @@ export class Arrivals {
     this.stop();
     const ends = [...this.#byMember.values()]
       .flatMap(({ doubtedUntil, recentUntil }) => [doubtedUntil, recentUntil])
-      .concat(this.#withdrawnUntil)
+      .concat(this.#changedUntil)
       .filter((end) => end > now);
     if (ends.length === 0) return;
     this.#cancelWake = this.#clock.after(Math.ceil(Math.min(...ends) - now), this.#wake);
@@ -82,14 +82,14 @@ export class Arrivals {
     return this.isRecent(member) && this.#byMember.get(member)?.isBack !== false;
   }
 
-  /** Notes that this instance has ceased to hold a partition. An `update` must follow. */
-  withdraw(): void {
-    this.#withdrawnUntil = this.#clock.now() + refreshMs;
+  /** Notes that this instance has ceased to hold a partition, or has become usable. An `update` must follow. */
+  noteOwnChange(): void {
+    this.#changedUntil = this.#clock.now() + refreshMs;
   }
 
-  /** Whether the claims of the others may still count this instance as a holder. */
-  get hasJustWithdrawn(): boolean {
-    return this.#withdrawnUntil > this.#clock.now();
+  /** Whether the claims of the others may not yet reflect that change. */
+  get hasJustChanged(): boolean {
+    return this.#changedUntil > this.#clock.now();
   }
 
   stop(): void {

@@ -299,4 +299,18 @@ export const safetyStories: readonly QuorumStory[] = [
       ['remove', 465, 12_000],
     ],
   },
+  // They do not count as synced before the others have noticed their return.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['maintenance', 146, 4_000],
+      ['maintenance', 435, settledMs],
+      ['remove', 60, 12_000],
+    ],
+  },
 ];
