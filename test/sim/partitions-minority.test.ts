@@ -76,6 +76,19 @@ it.for([1, 10, 100].flatMap((syncMs) => [0, 20, 300].map((gapMs) => ({ syncMs, g
   },
 );
 
+it.for([1, 10, 100])(
+  'two holders go on if the third crashes as soon as a fourth server has stopped, and a sync takes %i ms',
+  async (syncMs) => {
+    const own = () => ({ sync: () => pause(syncMs) });
+    const { cluster, at, all } = await diskCluster({ nodes: [...abc, 'd'], copies: 3, own });
+    await cluster.call('d', ({ registry }) => registry.stop());
+    cluster.crash('c', { host: true });
+    await cluster.stop('d');
+    await cluster.run(60_000);
+    expect(all.filter((partition) => !at('a').partitions.holds(partition))).toEqual([]);
+  },
+);
+
 describe('a server with an unused disk', () => {
   it('is ready only when the next server can be killed', async () => {
     const setting: DiskSetting = { nodes: abc, copies: 3 };

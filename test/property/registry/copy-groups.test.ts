@@ -43,16 +43,16 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     const left = hasHeir ? count('left') : 0;
     const isSynced = count('unsynced') === 0;
     const copies = 1 + count('sound', 'unsynced', 'stopping') + left;
-    for (const [at, { kind }] of all.entries()) {
-      const mayGo =
-        (copies >= 4 && (isSynced || left > 0)) ||
-        (kind === 'left' && hasHeir) ||
-        (kind === 'empty' && isSynced);
-      if (!mayGo) expect(group, see).toContain(names[at]);
-    }
+    const mayGo = (kind: Kind): boolean =>
+      (copies >= 4 && (isSynced || left > 0)) ||
+      (kind === 'left' && hasHeir) ||
+      (kind === 'empty' && isSynced);
+    const kinds = (isKept: boolean) =>
+      all.filter((_, at) => group.includes(names[at]!) === isKept).map(({ kind }) => kind);
+    expect(kinds(false).filter((kind) => !mayGo(kind))).toEqual([]);
     // One former holder may stay, to break a tie.
-    const empty = names.filter((name, at) => all[at]?.kind === 'empty' && group.includes(name));
-    if (isSynced) expect(empty.length, see).toBeLessThanOrEqual(group.length % 2);
+    const needless = kinds(true).filter((kind) => kind === 'empty' && isSynced);
+    expect(needless.length).toBeLessThanOrEqual(group.length % 2);
   });
   await fc.assert(property, { numRuns: cases(1_000) });
 });
