@@ -22,6 +22,7 @@ const stories = fc.record({
   copyMs: fc.constantFrom(50, 2_500),
   lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
   detectionMs: fc.constantFrom(5_000, 8_000),
+  startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 });
 

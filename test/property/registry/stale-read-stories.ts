@@ -313,4 +313,6 @@ export const safetyStories: readonly QuorumStory[] = [
       ['remove', 60, 12_000],
     ],
   },
+  // In a new cluster, a quorum has most of `copies`.
+  { copies: 5, spare: 1, copyMs: 50, lagsMs: [300, 1], startMs: 150, steps: [['crash', 1, 1_000]] },
 ];

@@ -120,6 +120,24 @@ it.each<[Step, quorum: number]>([
   },
 );
 
+it.each([
+  [3_000, 3],
+  [6_000, 2],
+])(
+  '%i ms after its start, one of three holders of five copies needs %i answers',
+  async (ms, quorum) => {
+    const see = 'a held enough, b held enough';
+    const { server } = await play([{ copies: 5, see, own: { stored: [] }, ms }]);
+    expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, quorum]);
+  },
+);
+
+it('a new server that has no copy does not raise the quorum of the holders', async () => {
+  const first = { copies: 5, see: 'a held enough', own: { stored: [] }, acquire: 'hangs' } as const;
+  const { server } = await play([first]);
+  expect(server.partitions.quorumOf(0)).toBe(1);
+});
+
 it('a copy publishes no group while too few members have a copy to resume', async () => {
   const { server } = await play([
     { copies: 3, see: 'a wanted', own: { note: noteWith('a', 'b') } },
