@@ -197,6 +197,34 @@ describe('with three copies', () => {
     expect(readinessOf(at('a').registry).status).toBe('ready');
   });
 
+  it.for([
+    { resting: 'ab', dead: '' },
+    { resting: 'a', dead: 'b' },
+  ])('the partitions move if two holders are in maintenance or dead: %j', async (scene) => {
+    const setting = { nodes: [...abc, 'd', 'e'], copies: 3 };
+    const { cluster, all, holdersOf, read, write } = await diskCluster(setting);
+    write('confirmed');
+    for (const name of scene.resting) {
+      await cluster.call(name, ({ registry }) => registry.maintenance(true));
+    }
+    for (const name of scene.dead) cluster.crash(name);
+    await cluster.run(25_000);
+    expect(all.map((one) => holdersOf(one).sort().join(''))).toEqual(all.map(() => 'cde'));
+    expect(all.flatMap((one) => read('e', one))).toEqual(all.map(() => 'confirmed'));
+  });
+
+  it('a new server replaces a dead one beside a holder in maintenance', async () => {
+    const { cluster, at, holdersOf } = await diskCluster({ nodes: abc, copies: 3, count: 1 });
+    await cluster.call('a', ({ registry }) => registry.maintenance(true));
+    cluster.crash('b');
+    await cluster.run(25_000);
+    expect(await cluster.call('c', ({ partitions }) => partitions.giveUp())).toEqual([]);
+    cluster.add('d');
+    await cluster.run(10_000);
+    expect(holdersOf(0).sort()).toEqual(['c', 'd']);
+    expect(['c', 'd'].map((name) => at(name).partitions.quorumOf(0))).toEqual([2, 2]);
+  });
+
   it('a server that has stopped breaks the tie after another has died', async () => {
     const { cluster, all, holdersOf, restart } = await diskCluster({ nodes: abc, copies: 3 });
     await cluster.stop('a');

@@ -222,4 +222,22 @@ export const livenessStories: readonly QuorumStory[] = [
       ['start', 161, 1_000],
     ],
   },
+  // Half of a group is enough to copy from.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['stop that times out', 22, settledMs],
+      ['remove', 316, 12_000],
+      ['power loss', 257, settledMs],
+      ['remove', 217, 4_000],
+      ['start', 447, 300],
+      ['remove', 447, 12_000],
+      ['remove', 282, settledMs],
+    ],
+  },
 ];

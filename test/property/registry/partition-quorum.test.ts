@@ -16,15 +16,19 @@ const step = fc.tuple(
   fc.nat(511),
   fc.constantFrom(settledMs, 0, 300, 1_000, 4_000, 12_000, settledMs),
 );
-const stories = fc.record({
+const fields = {
   copies: fc.constantFrom(3, 3, 3, 4, 5),
   spare: fc.nat(2),
   copyMs: fc.constantFrom(50, 2_500),
   lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
   detectionMs: fc.constantFrom(5_000, 8_000),
-  startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
-});
+};
+const stories = {
+  // Faults also strike during the creation. After those, a partition may wait for every founder.
+  staleReads: fc.record({ ...fields, startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300) }),
+  needlessWaits: fc.record(fields),
+};
 
 // The back-off of the calls has jitter.
 const { random } = Math;
@@ -37,7 +41,7 @@ async function assertNone(
   examples: readonly QuorumStory[],
 ): Promise<Outcome['counts']> {
   const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 };
-  const property = fc.asyncProperty<[QuorumStory]>(stories, async (story) => {
+  const property = fc.asyncProperty<[QuorumStory]>(stories[faults], async (story) => {
     const outcome = await playQuorumStory(story);
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];

@@ -20,6 +20,7 @@ export const actions = [
   'stop that times out',
   'stop all',
   'maintenance',
+  'end maintenance',
 ] as const;
 
 /** `pick` chooses a server. For a cut, its bits choose several. */
@@ -112,9 +113,12 @@ class Stage {
       case 'start':
         return off && fleet.start(off);
       case 'start all':
+        await this.#act('end maintenance', pick);
+        for (const disk of down) await fleet.start(disk);
+        return;
+      case 'end maintenance':
         for (const { server } of running)
           if (isInMaintenance(server)) server.change({ mode: 'serving' });
-        for (const disk of down) await fleet.start(disk);
         return;
       case 'cut':
         await this.#untilCalm();

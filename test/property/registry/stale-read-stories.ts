@@ -315,4 +315,32 @@ export const safetyStories: readonly QuorumStory[] = [
   },
   // In a new cluster, a quorum has most of `copies`.
   { copies: 5, spare: 1, copyMs: 50, lagsMs: [300, 1], startMs: 150, steps: [['crash', 1, 1_000]] },
+  // A first copy that has not heard of the others resumes only beside all founders.
+  {
+    copies: 5,
+    spare: 2,
+    copyMs: 2_500,
+    lagsMs: [300, 50],
+    startMs: 150,
+    steps: [
+      ['power loss of all', 0, 12_000],
+      ['cut', 422, 4_000],
+      ['start all', 0, 30_000],
+    ],
+  },
+  // Holders in maintenance do not become a majority when the others leave.
+  {
+    copies: 5,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [50],
+    steps: [
+      ['maintenance', 3, 0],
+      ['maintenance', 4, 4_000],
+      ['remove', 0, 12_000],
+      ['remove', 0, 12_000],
+      ['crash', 0, 4_000],
+      ['end maintenance', 0, 12_000],
+    ],
+  },
 ];

@@ -1,6 +1,6 @@
 /** Which disks a copy remembers. */
 
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { encodeNote, parseNote } from '../../../../src/registry/partitions/disk-note.ts';
 import { nodeOfMember } from '../../../../src/registry/partitions/peers.ts';
@@ -12,8 +12,11 @@ const allStop: Step = {
   self: { mode: 'draining' },
 };
 
+const membersWith = (others: string[]) =>
+  [...others, 'me'].map((node) => JSON.stringify([node, 'log']));
+
 function noteWith(...others: string[]): string {
-  const group = [...others, 'me'].map((node) => JSON.stringify([node, 'log']));
+  const group = membersWith(others);
   const groups = new Map([[0, group]]);
   return encodeNote({ member: group.at(-1), count: 1, founders: undefined, groups });
 }
@@ -138,6 +141,50 @@ it('a new server that has no copy does not raise the quorum of the holders', asy
   expect(server.partitions.quorumOf(0)).toBe(1);
 });
 
+it.each([
+  ['a held minority withBAndE, b held maintenance, e stored', 'held'],
+  ['a held minority withBAndE, c held maintenance, e stored', 'wanted'],
+  ['a held minority withBAndE, b held maintenance suspect', 'wanted'],
+])(
+  'a holder is a source with half of its group, if most of that answers: "%s" is %s',
+  async (see, state) => {
+    const { server } = await play([{ copies: 3, see, own: { stored: [] }, ms: 6_000 }]);
+    expect(server.partitions.stateOf(0)).toBe(state);
+  },
+);
+
+it('a first copy remembers the founders until it has heard of most of the others', async () => {
+  let note = '';
+  const own = { stored: [], saveNote: (text: string) => (note = text) };
+  const first = { copies: 3, see: 'a wanted, b wanted', own };
+  await play([first]);
+  expect(parseNote('note', note).founders?.map(nodeOfMember)).toEqual(['a', 'b', 'me']);
+  await play([first, { see: 'a held, b wanted' }]);
+  expect(parseNote('note', note).founders).toBeUndefined();
+});
+
+describe('after a restart, a first copy that has heard of no other', () => {
+  const note = encodeNote({ ...parseNote('note', noteWith()), founders: membersWith(['a', 'b']) });
+  const first = { copies: 3, see: 'a stored', own: { note }, ms: 10_000 };
+
+  it('waits for all founders, and names those that are missing', async () => {
+    const { server } = await play([first]);
+    expect(server.partitions.holds(0)).toBe(false);
+    expect([...server.claim!.awaited.keys()]).toEqual(['b']);
+  });
+
+  it.each([
+    [500, 3],
+    [2_000, 1],
+  ])(
+    'needs all copies for a quorum, until they could sync: after %i ms, %i',
+    async (ms, quorum) => {
+      const { server } = await play([first, { see: 'a stored, b stored', ms }]);
+      expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, quorum]);
+    },
+  );
+});
+
 it('a copy publishes no group while too few members have a copy to resume', async () => {
   const { server } = await play([
     { copies: 3, see: 'a wanted', own: { note: noteWith('a', 'b') } },
@@ -161,8 +208,8 @@ it.each([
 });
 
 it.each([
-  ['a held minority withB, b held minority, c held minority', false],
-  ['a held minority withB, b held minority, c held minority suspect', true],
+  ['a held minority withE, b held minority, c held minority', false],
+  ['a held minority withE, b held minority, c held minority suspect', true],
 ])('beside "%s", a copy that belongs elsewhere tries to return: %s', async (see, returns) => {
   const first = { copies: 3, see, self: { weight: 0 }, own: { note: noteWith('a', 'b') } };
   const { server } = await play([{ ...first, sync: 'hangs' }]);
