@@ -126,13 +126,25 @@ export class DeclaredServices {
       const next = holder && rest.get(holder.id);
       return next !== undefined && !checkIdsOf(next).includes(checkId);
     };
+    const follow = async ([id, input]: readonly [string, ServiceInput]): Promise<void> => {
+      outcomes.set(id, await this.#followService(id, input).catch(() => 'refused' as const));
+      rest.delete(id);
+    };
     while (rest.size > 0) {
       const free = [...rest].filter(([, input]) => !checkIdsOf(input).some(isStillHeld));
-      await inBatches(free.length > 0 ? free : [...rest].slice(0, 1), async ([id, input]) => {
-        outcomes.set(id, await this.#followService(id, input).catch(() => 'refused' as const));
-        rest.delete(id);
-      });
+      if (free.length === 0) break;
+      await inBatches(free, follow);
     }
+    // The rest exchange ids in a circle, so each gives up its old checks before it takes the new ones.
+    const circle = [...rest];
+    const without = circle.flatMap(([id, input]): [string, ServiceInput][] => {
+      const checks = (input.checks ?? []).filter(
+        (check) => !checkIdsOf({ checks: [check] }).some(isStillHeld),
+      );
+      return this.#services.has(id) ? [[id, { ...input, checks }]] : [];
+    });
+    await inBatches(without, follow);
+    await inBatches(circle, follow);
     return outcomes;
   }
 
@@ -193,7 +205,7 @@ export class DeclaredServices {
 type Change = 'added' | 'changed' | undefined;
 
 /** The ids that a service's checks ask for. */
-function checkIdsOf({ checks = [] }: ServiceInput): readonly string[] {
+function checkIdsOf({ checks = [] }: Pick<ServiceInput, 'checks'>): readonly string[] {
   return checks.flatMap(({ id, name }) => id ?? name ?? []);
 }
 

@@ -51,15 +51,17 @@ it.each([
   ['to an earlier one', { a: '', b: 'x' }, { a: 'x', b: '' }, { a: 'x' }],
   ['to a new one', { a: 'x' }, { a: '', b: 'x' }, { b: 'x' }],
   ['along a chain', { a: 'x', b: 'y', c: '' }, { a: '', b: 'x', c: 'y' }, { b: 'x', c: 'y' }],
-  ['in a circle', { a: 'x', b: 'y' }, { a: 'y', b: 'x' }, { a: 'service:a', b: 'x' }],
+  ['in a circle', { a: 'x', b: 'y' }, { a: 'y', b: 'x' }, { a: 'y', b: 'x' }],
+  ['out of a circle', { a: 'x', b: 'y z' }, { c: 'z', a: 'y', b: 'x' }, { a: 'y', b: 'x', c: 'z' }],
 ])('a check whose name is its id moves %s', async (_, before, after, ids) => {
   const declared = (checks: Record<string, string>) =>
-    Object.entries(checks).map(([service, name]) => ({
+    Object.entries(checks).map(([service, names]) => ({
       service,
-      checks: name === '' ? [] : [{ name, ttlMs: 60_000 }],
+      checks: (names.match(/\w/g) ?? []).map((name) => ({ name, ttlMs: 60_000 })),
     }));
   const { registry, reload } = await open(declared(before));
-  await reload(declared(after));
+  const { added } = await reload(declared(after));
+  expect(added).toEqual(Object.keys(after).filter((service) => !(service in before)));
   for (const [service, id] of Object.entries(ids)) {
     expect(registry.own.check(id)?.registration.id).toBe(service);
   }
