@@ -163,6 +163,26 @@ it('a first copy remembers the founders until it has heard of most of the others
   expect(parseNote('note', note).founders).toBeUndefined();
 });
 
+const giveUp: Step = { act: ({ partitions }) => void partitions.giveUp() };
+
+it.each<[string, Step, ...Step[]]>([
+  ['has been given up on a server that was alone', { see: '' }, giveUp],
+  [
+    'has been given up on a founder, long after the creation',
+    { see: 'a wanted, b wanted', acquire: 'fails' },
+    { see: 'a held, b held', ms: 10_000 },
+    { see: '', ms: 60_000 },
+    { ...giveUp, acquire: 'works', ms: 60_000 },
+  ],
+  ['is the last one, and restarts', { see: '', own: { stored: [0], note: noteWith() } }],
+])('a lone copy needs no founders if it %s', async (_, first, ...steps) => {
+  let note = first.own?.note ?? '';
+  const own = { stored: [], ...first.own, saveNote: (text: string) => (note = text) };
+  const { server } = await play([{ ...first, copies: 3, own }, ...steps]);
+  expect(server.partitions.holds(0)).toBe(true);
+  expect(parseNote('note', note).founders).toBeUndefined();
+});
+
 describe('after a restart, a first copy that has heard of no other', () => {
   const note = encodeNote({ ...parseNote('note', noteWith()), founders: membersWith(['a', 'b']) });
   const first = { copies: 3, see: 'a stored', own: { note }, ms: 10_000 };
