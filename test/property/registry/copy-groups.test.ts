@@ -10,7 +10,8 @@ import { play } from '../../unit/registry/partitions/scene.ts';
 
 const states = {
   sound: ['held'],
-  unsure: ['held suspect', 'held critical'],
+  unsure: ['held suspect'],
+  critical: ['held critical'],
   unsynced: ['held unsynced'],
   stopping: ['held draining'],
   left: ['draining stored'],
@@ -42,7 +43,7 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     const hasHeir = !isStopping || count('sound', 'unsynced') > 0;
     const left = hasHeir ? count('left') : 0;
     const isSynced = count('unsynced') === 0;
-    const copies = 1 + count('sound', 'unsynced', 'stopping') + left;
+    const copies = 1 + count('sound', 'unsynced', 'stopping', 'critical') + left;
     const mayGo = (kind: Kind): boolean =>
       (copies >= 4 && (isSynced || left > 0)) ||
       (kind === 'left' && hasHeir) ||
@@ -50,6 +51,8 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     const kinds = (isKept: boolean) =>
       all.filter((_, at) => group.includes(names[at]!) === isKept).map(({ kind }) => kind);
     expect(kinds(false).filter((kind) => !mayGo(kind))).toEqual([]);
+    // A critical holder gets no `sync`.
+    expect(count('critical') > group.length / 2 ? kinds(false) : []).toEqual([]);
     // One former holder may stay, to break a tie.
     const needless = kinds(true).filter((kind) => kind === 'empty' && isSynced);
     expect(needless.length).toBeLessThanOrEqual(group.length % 2);

@@ -11,6 +11,8 @@ export interface FleetOptions {
   readonly copies: number;
   /** How long it takes to copy a file. */
   readonly copyMs: number;
+  /** How long each server takes to open a file of its own. The list repeats. */
+  readonly opensMs?: readonly number[];
   readonly syncMs?: number;
   /** How long it takes to save the note. */
   readonly saveMs?: number;
@@ -27,8 +29,6 @@ export interface Disk {
   /** The records of each partition. */
   readonly files: Map<number, Set<number>>;
 }
-
-const openMs = 10;
 
 export class DiskFleet {
   readonly time = new Time();
@@ -116,7 +116,8 @@ export class DiskFleet {
 
   #callsOf(disk: Disk, server: Server): OwnOptions {
     const { files } = disk;
-    const { copyMs, syncMs = 100, saveMs = 10 } = this.#options;
+    const { copyMs, opensMs = [10], syncMs = 100, saveMs = 10 } = this.#options;
+    const openMs = opensMs[this.disks.indexOf(disk) % opensMs.length]!;
     const work = async (ms: number): Promise<void> => {
       await this.time.pause(ms);
       if (disk.server !== server) throw new Error('the process has ended');

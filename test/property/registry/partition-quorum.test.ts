@@ -26,7 +26,11 @@ const fields = {
 };
 const stories = {
   // Faults also strike during the creation. After those, a partition may wait for every founder.
-  staleReads: fc.record({ ...fields, startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300) }),
+  staleReads: fc.record({
+    ...fields,
+    startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300),
+    opensMs: fc.array(fc.constantFrom(10, 10, 10, 5_000), { minLength: 1, maxLength: 5 }),
+  }),
   needlessWaits: fc.record(fields),
 };
 

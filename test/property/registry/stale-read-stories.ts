@@ -343,4 +343,73 @@ export const safetyStories: readonly QuorumStory[] = [
       ['end maintenance', 0, 12_000],
     ],
   },
+  // Half of a group that has just grown is not enough to copy from, while another member has yet to sync.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2_500,
+    lagsMs: [1, 300],
+    syncMs: 1_000,
+    steps: [
+      ['stop that times out', 65, 12_000],
+      ['add', 0, settledMs],
+      ['allowed stop', 227, settledMs],
+      ['start', 464, 4_300],
+      ['stop all', 0, 2_300],
+      ['start all', 0, 300],
+      ['add', 0, 0],
+      ['power loss', 346, 12_000],
+    ],
+  },
+  // Two new members and an old one that was down are no majority.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2_500,
+    lagsMs: [1],
+    syncMs: 1_000,
+    steps: [
+      ['stop that times out', 110, 12_000],
+      ['add', 0, 0],
+      ['crash', 506, 0],
+      ['add', 0, 2_700],
+      ['power loss of all', 0, 1_000],
+      ['start all', 0, 300],
+      ['crash', 4, 12_000],
+    ],
+  },
+  // They also do not replace the members that are slow to open their files.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2_500,
+    opensMs: [10, 5_000, 5_000, 10, 10],
+    lagsMs: [50, 1],
+    syncMs: 1_000,
+    steps: [
+      ['heal', 0, 12_000],
+      ['add', 0, 0],
+      ['crash', 344, 0],
+      ['add', 0, 2_700],
+      ['power loss of all', 0, 1_000],
+      ['start all', 0, 12_000],
+    ],
+  },
+  // Two new members and a holder that has missed a write are no quorum.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2_500,
+    lagsMs: [50],
+    syncMs: 1_000,
+    detectionMs: 8_000,
+    steps: [
+      ['add', 0, 0],
+      ['add', 0, 300],
+      ['cut', 244, 500],
+      ['heal', 0, 1_000],
+      ['power loss', 70, 0],
+      ['crash', 261, 4_000],
+    ],
+  },
 ];

@@ -153,6 +153,92 @@ it.each([
   },
 );
 
+it.each([
+  ['c stored weightless', 'held'],
+  ['c stored weightless unsynced', 'wanted'],
+  ['c stored weightless wanted', 'wanted'],
+  ['c stored', 'wanted'],
+])(
+  'half of a group is a source only when a third member has synced: "%s" is %s',
+  async (c, state) => {
+    const see = `a held minority withBCAndE, b held unsynced, ${c}`;
+    const { server } = await play([{ copies: 3, see, own: { stored: [] }, ms: 6_000 }]);
+    expect(server.partitions.stateOf(0)).toBe(state);
+  },
+);
+
+describe('a new copy that a second one has joined, before the three old holders have synced,', () => {
+  const old = 'held surplus weightless';
+  const own = { stored: [] };
+  const joined: Step[] = [
+    { copies: 3, own, see: `a ${old}, b ${old}, c held, d wanted`, sync: 'hangs' },
+    { see: `a ${old}, b ${old}, c held, d held` },
+  ];
+  const resyncing = 'stored unsynced weightless';
+
+  it.each([
+    [`a ${old}, b ${old}`, 3],
+    [`b ${old}`, 4],
+    [`a ${resyncing}, b ${resyncing}`, 3],
+    [`a ${resyncing} restarted, b ${old}`, 4],
+    [`a stored restarted weightless, b ${old}`, 3],
+    [`a stored wanted weightless, b ${old}`, 4],
+    [`a bad weightless, b ${old}`, 4],
+    [`a ${resyncing} restarted, b ${resyncing} restarted`, 5],
+  ])(
+    'needs an answer from a disk that has each write: beside "%s", the quorum is %i',
+    async (see, quorum) => {
+      // The first look comes before the next review.
+      for (const ms of [0, 3_000]) {
+        const { server } = await play([...joined, { see: `${see}, c held, d held`, ms }]);
+        expect(server.partitions.quorumOf(0)).toBe(quorum);
+      }
+    },
+  );
+
+  it('needs all answers if the sender has not asked an old holder', async () => {
+    const { server } = await play(joined);
+    expect(server.partitions.quorumOf(0, ['b', 'c', 'd', 'me'])).toBe(4);
+  });
+
+  it('no longer awaits one that has handed over, if that fails later', async () => {
+    const rest = `b ${old}, c held, d held`;
+    const { server } = await play([...joined, { see: `a ${resyncing}, ${rest}` }, { see: rest }]);
+    expect(server.partitions.quorumOf(0)).toBe(3);
+  });
+
+  it('ceases to serve if two of them are gone', async () => {
+    const { server } = await play([...joined, { see: 'c held, d held', ms: 500 }]);
+    expect(server.partitions.holds(0)).toBe(false);
+  });
+
+  it('needs only most of its group after the sync', async () => {
+    const synced: Step = { see: `a ${old}, b ${old}, c held restarted, d held`, sync: 'works' };
+    const { server } = await play([...joined, synced, { see: 'c held, d held', sync: 'hangs' }]);
+    expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, 3]);
+  });
+});
+
+it.each([
+  [
+    3,
+    'abcdef',
+    'a held, b held, c stored wanted, d stored wanted, e stored wanted, f stored wanted',
+    7,
+  ],
+  [3, 'abcdef', 'a held, b held, c held, d stored wanted, e stored wanted, f stored wanted', 4],
+  [1, 'ab', '', 1],
+])(
+  'a group of %i copies with %s shrinks only when most of it has sent its writes: "%s" leaves %i',
+  async (copies, first, see, size) => {
+    let note = '';
+    const own = { stored: [], saveNote: (text: string) => (note = text) };
+    const all = Array.from(first, (node) => `${node} held surplus weightless`).join(', ');
+    await play([{ copies, own, see: all }, { see }]);
+    expect(parseNote('note', note).groups.get(0)).toHaveLength(size);
+  },
+);
+
 it('a first copy remembers the founders until it has heard of most of the others', async () => {
   let note = '';
   const own = { stored: [], saveNote: (text: string) => (note = text) };

@@ -1,0 +1,71 @@
+/**
+ * A copy that is new or has restarted may lack writes that were confirmed before its group grew. Two such copies and a
+ * holder that has missed a write can be most of the group. So each remembers the _senders_ whose `sync` it awaits.
+ */
+
+import type { PartitionView } from './partition-view.ts';
+import type { Peer } from './peers.ts';
+
+export class AwaitedSyncs {
+  readonly #view: PartitionView;
+  /** Each sender has the process that held the partition at the latest review, if one did. */
+  readonly #senders = new Map<number, Map<string, string | undefined>>();
+
+  constructor(view: PartitionView) {
+    this.#view = view;
+  }
+
+  has(partition: number): boolean {
+    return this.#senders.has(partition);
+  }
+
+  begin(partition: number, senders: readonly string[]): void {
+    this.#senders.set(partition, new Map(senders.map((member) => [member, undefined])));
+  }
+
+  /** Forgets the senders that have finished. */
+  review(partition: number): void {
+    const senders = this.#senders.get(partition) ?? new Map<string, string | undefined>();
+    for (const member of senders.keys()) {
+      if (this.#hasFinished(member, partition)) senders.delete(member);
+      else senders.set(member, this.#holderOf(member, partition)?.process);
+    }
+  }
+
+  end(partition: number): void {
+    this.#senders.delete(partition);
+  }
+
+  /** How many of these members may still have writes to send. */
+  countOf(partition: number, members: readonly string[]): number {
+    const senders = this.#senders.get(partition);
+    return members.filter((one) => senders?.has(one) && !this.#hasFinished(one, partition)).length;
+  }
+
+  /** A copy syncs only after its `acquire`. A long claim does not say what it wants, but an owner wants its partitions. */
+  hasSentAll(member: string, partition: number): boolean {
+    const claim = (this.#holderOf(member, partition) ?? this.#peerOf(member))?.claim;
+    if (claim === undefined || claim.unsynced.has(partition)) return false;
+    if (!claim.stored.has(partition)) return true;
+    const owners = this.#view.assignment.owners[partition] ?? [];
+    return !claim.wanted.has(partition) && owners.every(({ peer }) => peer.member !== member);
+  }
+
+  /** A process gives a sound copy up only after its last `sync`, although it owes another if the holders change again. */
+  #hasFinished(member: string, partition: number): boolean {
+    const peer = this.#holderOf(member, partition) ? undefined : this.#peerOf(member);
+    if (peer === undefined) return false;
+    if (this.hasSentAll(member, partition)) return true;
+    const { wanted, failing } = peer.claim;
+    const hasHeld = this.#senders.get(partition)?.get(member) === peer.process;
+    return hasHeld && !wanted.has(partition) && !failing.has(partition);
+  }
+
+  #holderOf(member: string, partition: number): Peer | undefined {
+    return this.#view.holders.copiesOf(partition).find(({ peer }) => peer.member === member)?.peer;
+  }
+
+  #peerOf(member: string): Peer | undefined {
+    return [...this.#view.holders.peers.values()].find((peer) => peer.member === member);
+  }
+}
