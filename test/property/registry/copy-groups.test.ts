@@ -33,7 +33,7 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     const own = { stored: [], saveNote: (text: string) => (note = text) };
     const see = all.flatMap(({ words }, at) => (words ? `${names[at]} ${words}` : [])).join(', ');
     const self = { mode: isStopping ? 'draining' : 'serving' } as const;
-    await play([
+    const { server } = await play([
       { copies: 4, own, see: 'a held, b held, c held' },
       { see: names.map((name) => `${name} held surplus`).join(', ') },
       { see, self, ms: 500 },
@@ -44,7 +44,10 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     const left = hasHeir ? count('left') : 0;
     const isSynced = count('unsynced') === 0;
     const copies = 1 + count('sound', 'unsynced', 'stopping', 'critical') + left;
+    // A copy that has handed over remembers only its heirs.
+    const hasHandedOver = isStopping && hasHeir && server.partitions.stateOf(0) === 'dormant';
     const mayGo = (kind: Kind): boolean =>
+      (hasHandedOver && kind !== 'sound' && kind !== 'unsynced') ||
       (copies >= 4 && (isSynced || left > 0)) ||
       (kind === 'left' && hasHeir) ||
       (kind === 'empty' && isSynced);
@@ -52,10 +55,13 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
       all.filter((_, at) => group.includes(names[at]!) === isKept).map(({ kind }) => kind);
     expect(kinds(false).filter((kind) => !mayGo(kind))).toEqual([]);
     // A critical holder gets no `sync`.
-    expect(count('critical') > group.length / 2 ? kinds(false) : []).toEqual([]);
-    // One former holder may stay, to break a tie.
-    const needless = kinds(true).filter((kind) => kind === 'empty' && isSynced);
-    expect(needless.length).toBeLessThanOrEqual(group.length % 2);
+    const critical = kinds(true).filter((kind) => kind === 'critical');
+    expect(critical.length > group.length / 2 ? kinds(false) : []).toEqual([]);
+    // One former holder may stay to break a tie, and more to deny the critical ones a majority.
+    const mayAdapt = isSynced && server.partitions.holds(0);
+    const needless = kinds(true).filter((kind) => kind === 'empty' && mayAdapt);
+    const keepsCriticalAtHalf = critical.length === group.length / 2;
+    expect(keepsCriticalAtHalf ? 0 : needless.length).toBeLessThanOrEqual(group.length % 2);
   });
   await fc.assert(property, { numRuns: cases(1_000) });
 });
