@@ -23,7 +23,7 @@ const elect = (node) => {
   return election;
 };
 
-const oneLeader = fc.asyncProperty(schedules({ nodes: 5 }), async (schedule) => {
+const oneLeader = fc.property(schedules({ nodes: 5 }), async (schedule) => {
   const cluster = await startCluster(schedule, elect);
   await cluster.play(schedule);
   await cluster.settle();

@@ -10,7 +10,7 @@ const bundle = await rolldown({
   input: join(root, 'scripts/tables/pages.ts'),
   platform: 'node',
   external: ['rolldown/utils'],
-  transform: { target: 'node20' },
+  transform: { target: 'node26' },
 });
 await bundle.write({ file, codeSplitting: false });
 await bundle.close();

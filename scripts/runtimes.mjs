@@ -1,5 +1,5 @@
 /**
- * `npm run runtimes [name …]`: tries the built package on other versions of Node.js, on Deno, on Bun, and on Node.js
+ * `npm run runtimes [name …]`: tries the built package on Node.js, on Deno, on Bun, and on Node.js
  * for Windows under Wine. Prints a table, which docs/operations/PACKAGING.md sums up. Ends with exit code 1 after an
  * unexpected failure. The name `next` stands for the manual's recipe for Next.js.
  */
@@ -13,21 +13,16 @@ import { tryNext } from './runtimes/next.mjs';
 import { Project } from './runtimes/project.mjs';
 import { trials } from './runtimes/trials.mjs';
 
-const node = (major) => ({ id: `node-${major}`, spec: `nodejs=${major}`, program: 'bin/node' });
 const runtimes = [
-  node(20),
-  node(22),
-  node(24),
-  node(26),
+  { id: 'node-26', spec: 'nodejs=26', program: 'bin/node' },
   { id: 'deno', spec: 'deno', program: 'bin/deno', flags: ['run', '--allow-all'] },
   // conda-forge has only an older Bun. This package of npm is from Bun's makers.
   { id: 'bun', npmSpec: 'bun@1.5', program: 'node_modules/.bin/bun' },
-  { id: 'node-windows', spec: 'nodejs=22', program: 'node.exe', platform: 'win-64' },
+  { id: 'node-windows', spec: 'nodejs=26', program: 'node.exe', platform: 'win-64' },
 ];
 
 /** The trials that fail for a reason which docs/operations/PACKAGING.md gives. */
 const knownFailures = {
-  'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
   'node-windows': ['`fetch`, undici 7'],
   deno: ['`fetch`, undici 7', '`fetch`, undici 8', 'simulator, fast-check 5'],
   bun: ['`fetch`, undici 7', '`fetch`, undici 8'],

@@ -9,7 +9,6 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { root } from './run.mjs';
 
-await import('../bench/load-typescript.mjs');
 const { ConsulServer } = await import('../test/support/servers/consul-server.ts');
 const { EtcdServer } = await import('../test/support/servers/etcd-server.ts');
 const { etcdAccess } = await import('../test/support/servers/server-worlds.ts');

@@ -11,7 +11,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { root } from './run.mjs';
 
-await import('../bench/load-typescript.mjs');
 const { waitFor } = await import('../test/support/results/wait-for.ts');
 
 const build = resolve(process.argv[2] ?? root);

@@ -12,9 +12,6 @@ import { parseArgs } from 'node:util';
 import { ensureBuilt } from './packages.mjs';
 import { capture, root, show } from './run.mjs';
 
-// Scenarios may be written in TypeScript.
-await import('../bench/load-typescript.mjs');
-
 const folder = join(root, 'stress');
 const [name, ...args] = process.argv.slice(2);
 const files = new Map(

@@ -1,6 +1,6 @@
 /** Drawn sequences of registrations, reports, maintenance, restarts and reads get the same answers as from Consul. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Comparison } from '../test/support/differential/comparison.ts';
 import { batches } from '../test/support/differential/sequences.ts';
@@ -25,7 +25,7 @@ export default stressScenario({
   },
   async run({ sequences, atOnce, seed, settleMs, shrink }) {
     const numRuns = Math.ceil(sequences / atOnce);
-    const drawn = fc.sample(batches(atOnce), { seed, numRuns, unbiased: true });
+    const drawn = await fc.sample(fc.noBias(batches(atOnce)), { seed, numRuns });
     const comparison = new Comparison(settleMs);
     try {
       await comparison.start();

@@ -1,6 +1,6 @@
 /** The property of test/property/recovery, with many more stories. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { errorMessage } from '../src/utils/error-message.ts';
 import { stories } from '../test/property/recovery/stories.ts';
@@ -13,7 +13,7 @@ export default stressScenario({
   async run({ stories: numRuns, seed }) {
     const times = new Map<string, number[]>();
     const failures: string[] = [];
-    for (const story of fc.sample(stories, { seed, numRuns, unbiased: true })) {
+    for (const story of await fc.sample(fc.noBias(stories), { seed, numRuns })) {
       try {
         const { tookMs, hasSeed } = await tellStory(story);
         const group = `${story.profile}, ${hasSeed ? 'with' : 'without'} a running seed`;

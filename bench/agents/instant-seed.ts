@@ -37,7 +37,7 @@ export async function withInstantSeed<T>(
   const server = createServer((socket) => {
     const reader = new StreamReader({ security, isDialer: false });
     socket.on('error', () => socket.destroy());
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const read = reader.push(chunk);
       if (read.kind !== 'message' || read.message.kind !== 'push-pull') return;
       const [joiner] = read.message.nodes;

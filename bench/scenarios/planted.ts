@@ -1,8 +1,9 @@
 /** How often a drawn schedule finds a bug in a user's program, and what a run and the shrinking cost. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { schedules } from '../../src/testing/fast-check.ts';
+import { runDetailsOf } from '../../test/support/runner/draws.ts';
 import type { Schedule } from '../../src/testing/fast-check.ts';
 import { fails, plantedBugs } from '../../test/sim/planted-bugs.ts';
 import type { PlantedBug } from '../../test/sim/planted-bugs.ts';
@@ -33,7 +34,7 @@ export const planted: Scenario = {
   table: tableOf,
   async run({ case: { label }, isQuick }) {
     const program = plantedBugs.find(({ name }) => name === label) as PlantedBug;
-    const drawn = fc.sample(schedules(program.constraints), isQuick ? 5 : 100);
+    const drawn = await fc.sample(schedules(program.constraints), { numRuns: isQuick ? 5 : 100 });
     const found = await percentFailing(program, drawn, true);
     const before = process.cpuUsage();
     const twinFails = await percentFailing(program, drawn, false);
@@ -59,11 +60,11 @@ async function percentFailing(
 
 async function runsToShrink(program: PlantedBug): Promise<number> {
   let runs = 0;
-  const property = fc.asyncProperty(schedules(program.constraints), (schedule) => {
+  const property = fc.property(schedules(program.constraints), (schedule) => {
     runs += 1;
     return program.check(schedule, true);
   });
-  const { failed, numRuns } = await fc.check(property, { numRuns: 1_000 });
+  const { failed, numRuns } = await runDetailsOf(property, { numRuns: 1_000 });
   if (!failed) throw new Error('no schedule has found the bug');
   return runs - numRuns;
 }

@@ -30,7 +30,7 @@ export async function withLargeSeed<T>(
   const server = createServer((socket) => {
     const reader = new StreamReader({ security, isDialer: false });
     socket.on('error', () => socket.destroy());
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const read = reader.push(chunk);
       if (read.kind !== 'message') return;
       const reply = read.message.kind === 'push-pull' ? state : answerTo(read.message, deltas);

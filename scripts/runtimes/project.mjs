@@ -52,7 +52,7 @@ export class Project {
     return this.#command.at(-1).endsWith('.exe');
   }
 
-  /** Installs a development package such as `undici-8` under its real name. */
+  /** Installs a development package such as `undici-7` under its real name. */
   install(alias) {
     const name = alias.replace(/-\d+$/, '');
     symlinkSync(join(root, 'node_modules', alias), join(this.#folder, 'node_modules', name));

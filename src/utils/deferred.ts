@@ -1,4 +1,4 @@
-/** A promise that is settled from outside, like `Promise.withResolvers`, which Node 20 lacks. */
+/** A promise that is settled from outside. Unlike that of `Promise.withResolvers`, it may reject unobserved. */
 
 export class Deferred<T = void> {
   resolve!: (value: T) => void;

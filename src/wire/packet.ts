@@ -3,12 +3,13 @@
  * these layers, compressed messages and compound messages can be nested in any order.
  */
 
+import { crc32 } from 'node:zlib';
+
 import type { DropReason } from '../core/codec.ts';
 import { joinInto } from '../utils/bytes.ts';
 import type { PacketMessage } from '../model/messages/message.ts';
 import { readCompound } from './compound.ts';
 import { compressIfShorter, decompress } from './compression.ts';
-import { crc32 } from './crc32.ts';
 import { open, seal, sealedBytes } from './encryption.ts';
 import type { EncryptionVersion } from './encryption.ts';
 import { hasLabel, labelBytes, labelledBytes, readLabel, writeLabel } from './label.ts';

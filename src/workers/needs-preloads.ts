@@ -14,8 +14,6 @@ import tls from 'node:tls';
 import { booleanOf } from '../options/boolean-text.ts';
 import { optionError } from '../options/option-error.ts';
 
-type Certificates = (kind: 'default' | 'bundled' | 'extra') => readonly string[];
-
 const variable = 'PRELOADS_IN_FOLKMOOT_THREAD';
 
 /**
@@ -62,11 +60,7 @@ function hasOwnDefaults(flags: readonly string[]): boolean {
 }
 
 function hasOwnCertificates(): boolean {
-  // Node.js 20 can neither list nor set the default certificates.
-  const { getCACertificates: list } = tls as {
-    readonly getCACertificates?: Certificates;
-  };
-  if (list === undefined) return true;
+  const { getCACertificates: list } = tls;
   const own = new Set([...list('bundled'), ...list('extra')]);
   return list('default').every((certificate) => own.has(certificate));
 }

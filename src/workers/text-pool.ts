@@ -2,7 +2,7 @@
 
 import { EventEmitter, once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import type { MessagePort, ResourceLimits, TransferListItem } from 'node:worker_threads';
+import type { MessagePort, ResourceLimits, Transferable } from 'node:worker_threads';
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
@@ -29,7 +29,7 @@ export class TextPool extends EventEmitter<{ error: [unknown] }> {
   /** Runs the task in a new thread. Rejects if `signal` is aborted. */
   async run(
     task: StartTask,
-    { transferList, signal }: { transferList: TransferListItem[]; signal: AbortSignal },
+    { transferList, signal }: { transferList: Transferable[]; signal: AbortSignal },
   ): Promise<StartResult> {
     const { port1: results, port2: reply } = new MessageChannel();
     const how = {

@@ -17,7 +17,6 @@ import {
   securityOf,
 } from './hostile-bytes.mjs';
 
-await import('../../bench/load-typescript.mjs');
 const { OrderedChild } = await import('../../test/support/processes/ordered-child.ts');
 
 const size = JSON.parse(process.argv[2]);

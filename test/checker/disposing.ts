@@ -1,4 +1,4 @@
-/** What `await using` does. The loader of the stress runs cannot compile that for Node.js 20. */
+/** `await using` as an expression. */
 
 export async function disposing<Resource extends AsyncDisposable, Result>(
   resource: Resource,

@@ -1,6 +1,6 @@
 /** Draws a user's program: a service, its callers, events around the start of one more server, and one fault. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** What happens to the first instance. Only `loses-packets` and `all-slow-down` happen to all of them. */
 export const faults = [

@@ -188,8 +188,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
     resolver.setServers([`127.0.0.1:${ports.dns}`]);
     expect((await resolver.resolve4('web.service.consul')).toSorted()).toEqual(addresses);
     const records = await resolver.resolveSrv('v1.web.service.folkmoot');
-    // Only Node.js 24 names the type of a record.
-    expect(records.map((record) => ({ type: 'SRV', ...record }))).toEqual([
+    expect(records).toEqual([
       {
         type: 'SRV',
         name: `7f000002.addr.${zoneOf('folkmoot')}`,

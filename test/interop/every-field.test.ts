@@ -3,7 +3,7 @@
 
 import { Resolver } from 'node:dns/promises';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createNode, formatAddress } from 'folkmoot';
 import { connectConsul } from 'folkmoot/consul';
 import { serveConsulHttp } from 'folkmoot/consul-http';
@@ -138,7 +138,7 @@ it.skipIf(!isReady)(
       mirrors.push(running);
     }
     let count = 0;
-    const property = fc.asyncProperty(fc.record(options, plain), async (input) => {
+    const property = fc.property(fc.record(options, plain), async (input) => {
       count += 1;
       const { instance } = await gossip.register({ ...input, service: `copied-${count}` });
       await Promise.all(

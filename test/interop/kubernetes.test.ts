@@ -50,7 +50,6 @@ async function lookUp(...settings: Record<string, string>[]): Promise<(string[] 
   }
   const variables = { KUBERNETES_SERVICE_HOST: plane.host.ip, KUBERNETES_SERVICE_PORT: apiPort };
   const program = `
-    await import('${new URL('../../bench/load-typescript.mjs', import.meta.url).href}');
     const { kubernetesSource } = await import('${new URL('../../src/seeds/kubernetes.ts', import.meta.url).href}');
     for (const each of ${JSON.stringify(settings)}) {
       const source = kubernetesSource(new Map(Object.entries(each)), ${JSON.stringify({ variables, accountFolder })});

@@ -3,7 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
 import { createRegistry } from '../../src/registry/index.ts';
@@ -31,7 +31,7 @@ class Election {
 
 test('there is one leader after any sequence of faults', () =>
   fc.assert(
-    fc.asyncProperty(schedules({ nodes: 5 }), async (schedule) => {
+    fc.property(schedules({ nodes: 5 }), async (schedule) => {
       const cluster = await startCluster(schedule, (node) => new Election(node));
       await cluster.play(schedule);
       await cluster.settle();

@@ -1,9 +1,9 @@
 /** The default schedules find typical bugs. `npm run bench -- planted` measures how often. */
 
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { schedules } from '../../src/testing/fast-check.ts';
+import { draw } from '../support/runner/draws.ts';
 import { seedOr } from '../support/runner/seed.ts';
 import { fails, plantedBugs } from './planted-bugs.ts';
 
@@ -11,7 +11,7 @@ it.each(plantedBugs)(
   'three of 100 schedules find a bug, and pass its right twin: $name',
   async (program) => {
     let found = 0;
-    for (const schedule of fc.sample(schedules(program.constraints), {
+    for (const schedule of await draw(schedules(program.constraints), {
       seed: seedOr(7),
       numRuns: 100,
     })) {

@@ -3,10 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { schedules } from '../../src/testing/fast-check.ts';
+import { draw, runDetailsOf } from '../support/runner/draws.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import type { Schedule } from '../../src/testing/index.ts';
 import { seedOr } from '../support/runner/seed.ts';
@@ -82,20 +83,20 @@ describe.each([
 
   it('wrongly is found by at least 20 of 100 schedules', { tags: 'long' }, async () => {
     let found = 0;
-    for (const schedule of fc.sample(resets, { seed, numRuns: 100 })) {
+    for (const schedule of await draw(resets, { seed, numRuns: 100 })) {
       if (!(await passes(schedule, false))) found += 1;
     }
     expect(found).toBeGreaterThanOrEqual(20);
   });
 
   it('wrongly fails with one fault after shrinking', async () => {
-    const property = fc.asyncProperty(resets, (schedule) => passes(schedule, false));
-    const { counterexample } = await fc.check(property, { seed });
+    const property = fc.property(resets, (schedule) => passes(schedule, false));
+    const { counterexample } = await runDetailsOf(property, { seed });
     expect(counterexample?.[0].steps.filter(({ kind }) => kind !== 'pass')).toHaveLength(1);
   });
 
   it('correctly passes 300 schedules', { tags: 'long' }, async () => {
-    const property = fc.asyncProperty(resets, (schedule) => passes(schedule, true));
+    const property = fc.property(resets, (schedule) => passes(schedule, true));
     await fc.assert(property, { seed, numRuns: 300 });
   });
 });

@@ -94,8 +94,7 @@ it('a refused connection first meets the checks of its options', async () => {
   const blockList = new BlockList();
   blockList.addAddress(host);
   const lookup: LookupFunction = (_name, _options, answer) => answer(null, host, 4);
-  // Node.js 20 lacks the option, which later versions keep as this property.
-  const blocked = () => connected(Object.assign(connect({ port, lookup }), { blockList }));
+  const blocked = () => connected(connect({ port, lookup, blockList }));
   await expect(cluster.call('n1', blocked)).rejects.toMatchObject({ code: 'ERR_IP_BLOCKED' });
 });
 

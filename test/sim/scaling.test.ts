@@ -1,6 +1,6 @@
 /** A simulated cluster grows and shrinks: servers are added, stop gracefully, and start again. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { schedules } from '../../src/testing/fast-check.ts';
@@ -70,15 +70,15 @@ describe('a schedule with stops and new servers', () => {
     expect(cluster.apps.get('n1')).toBe(1);
   });
 
-  it('is the same after it was printed and read', () => {
+  it('is the same after it was printed and read', async () => {
     const property = fc.property(drawn, (schedule) => {
       expect(Schedule.parse(schedule.toString())).toEqual(schedule);
     });
-    fc.assert(property, { seed, numRuns: 200 });
+    await fc.assert(property, { seed, numRuns: 200 });
   });
 
   it('ends in one cluster of the servers that it has left running', async () => {
-    const property = fc.asyncProperty(drawn, async (schedule) => {
+    const property = fc.property(drawn, async (schedule) => {
       const cluster = await startCluster(schedule, () => null);
       await cluster.play(schedule);
       await cluster.settle();

@@ -12,7 +12,7 @@ interface SimulationMatchers<R> {
 }
 
 declare module 'vitest' {
-  interface Matchers<T> extends SimulationMatchers<T> {}
+  interface Matchers<R> extends SimulationMatchers<R> {}
 }
 
 expect.extend({

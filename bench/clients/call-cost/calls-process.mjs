@@ -1,6 +1,5 @@
 /** A process of the benchmark `calls`: `serve PROTOCOL COUNT` or `call PLAN`. It prints its result as JSON. */
 
-await import('../../load-typescript.mjs');
 const [role, argument, count] = process.argv.slice(2);
 if (role === 'serve') {
   const { startServers } = await import('./servers.ts');

@@ -108,7 +108,7 @@ export class ZkConnection {
       this.#fail = reject;
     });
     this.#ended.catch(ignore);
-    socket.on('data', (part) => this.#take(part));
+    socket.on('data', (part: Buffer) => this.#take(part));
     socket.on('error', (error) => this.end(error));
     socket.on('close', () => this.end(new Error('the server closed the connection')));
   }

@@ -6,7 +6,7 @@ import type { AgentOptions, RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { checkServerIdentity } from 'node:tls';
-import type { PeerCertificate } from 'node:tls';
+import type { DetailedPeerCertificate } from 'node:tls';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -74,7 +74,7 @@ export class RegistryHttpsAgent extends Agent {
       ...options,
       servername,
       // Without a server name, Node would verify the certificate against the instance's address.
-      checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+      checkServerIdentity: (_: string, certificate: DetailedPeerCertificate) =>
         check(servername || upstream.target.host, certificate),
       timeout: 0,
       allowHalfOpen: true,

@@ -6,8 +6,8 @@
 import type { Dispatcher } from 'undici';
 
 import { Attempt } from './attempt.ts';
+import type { Handler } from './legacy-handlers.ts';
 
-type Handler = Dispatcher.DispatchHandler;
 type Controller = Dispatcher.DispatchController;
 type ArgumentsOf<Method extends keyof Handler> = Parameters<NonNullable<Handler[Method]>>;
 type Headers = ArgumentsOf<'onResponseStart'>[2];

@@ -1,16 +1,14 @@
 /** One attempt of a request. The subclasses in `attempt-handlers.ts` receive undici's events for it. */
 
-import type { Dispatcher } from 'undici';
-
 import { InFlight } from '../liveness/in-flight.ts';
 import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import type { Handler } from './legacy-handlers.ts';
 import { isStream, ReplayableBody } from './replayable-body.ts';
 import type { AttemptControl, RequestControl } from './request-control.ts';
 
 /** Undici 7 calls `onRequestSent`, but its types do not declare it. */
-type Handler = Dispatcher.DispatchHandler & { onRequestSent?(): void };
 
 /** The request to which an attempt belongs. */
 export interface AttemptOwner {

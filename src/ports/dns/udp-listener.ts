@@ -5,8 +5,8 @@
  * datagram was sent (`IP_PKTINFO`). So on Linux, each address of the machine gets a socket of its own beside the
  * wildcard socket. The kernel then gives the wildcard socket only the datagrams for addresses that are not known yet.
  *
- * The sockets must share their port for that. `reusePort` shares it only with the same user. An older Node.js has only
- * `reuseAddr`, with which any user could take the queries, so there the wildcard socket stays alone.
+ * The sockets must share their port for that. `reusePort` shares it only with the same user. With `reuseAddr`, any user
+ * could take the queries.
  */
 
 import { createSocket } from 'node:dgram';
@@ -25,12 +25,8 @@ export const addressSocketsMax = 256;
 /** Minimum time between two readings of the machine's addresses. */
 const scanMsMin = 1_000;
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-
-/** Whether the sockets of one user can share a port. Node.js has `reusePort` since 22.12 and 23.1. */
-export const canSharePort: boolean =
-  process.platform === 'linux' &&
-  (major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12));
+/** Whether the kernel gives a datagram to the socket of its address, among those that share a port. */
+export const canSharePort: boolean = process.platform === 'linux';
 
 export type Hear = (
   bytes: Uint8Array,
@@ -64,7 +60,7 @@ export class UdpListener {
     }
     if (hasRivalAddresses()) {
       warnOfUsage(
-        'This machine has several addresses, and DNS answers over UDP may come from the wrong one. Let the DNS server listen on one address, or use Node.js 22.12 or later on Linux.',
+        'This machine has several addresses, and DNS answers over UDP may come from the wrong one. Let the DNS server listen on one address.',
       );
     }
   }

@@ -264,7 +264,6 @@ function demandLimits(
 
 /** The size of the record that other nodes get. The status of a check does not affect it. */
 export function recordBytesOf({ record, specs }: ResolvedService): number {
-  // The spread comes last, because Node.js 20 is slow to add a field to a copy, and a reload does this for each service.
   return serviceRecordBytes({
     checks: specs.map((spec) => summaryOf(spec, 'critical')),
     ...record,

@@ -117,7 +117,7 @@ export class Traffic {
     }
   }
 
-  /** Runs `close`, and keeps it from closing HTTP/2 sessions, which the `close` of Node.js 24 would do at once. */
+  /** Runs `close`, and keeps it from closing HTTP/2 sessions, which the `close` of Node.js would do at once. */
   sparingSessions(close: () => void): void {
     const sessions = [...this.#sessions.keys()];
     for (const session of sessions) session.close = () => undefined;

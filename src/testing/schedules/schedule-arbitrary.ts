@@ -44,10 +44,10 @@ export class ScheduleArbitrary extends fc.Arbitrary<Schedule> {
   }
 
   /** `context` is what {@link ScheduleArbitrary.generate} or an earlier call has put beside `failed`. */
-  shrink(failed: Schedule, context: unknown): fc.Stream<fc.Value<Schedule>> {
+  shrink(failed: Schedule, context: unknown): IteratorObject<fc.Value<Schedule>> {
     const values = this.#simplerValues(failed, context as Progress | undefined);
-    // fast-check 5 has no streams, and takes the iterator itself.
-    return (fc as Partial<typeof fc>).stream?.(values) ?? (values as never);
+    // Before version 5, fast-check needs a stream of its own.
+    return (fc as { stream?(of: typeof values): typeof values }).stream?.(values) ?? values;
   }
 
   *#simplerValues(failed: Schedule, before: Progress | undefined): Generator<fc.Value<Schedule>> {

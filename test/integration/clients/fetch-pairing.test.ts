@@ -9,12 +9,8 @@ import { expect, it } from 'vitest';
 
 const program = fileURLToPath(new URL('fetch-pairing.mjs', import.meta.url));
 
-/** Undici 8 itself does not run on Node.js 20, and the `fetch` of Node.js 26 takes no dispatcher of undici 6. */
-const packages = [
-  ...(parseInt(process.versions.node, 10) >= 26 ? [] : ['undici-6']),
-  'undici',
-  ...(process.version.startsWith('v20.') ? [] : ['undici-8']),
-];
+/** The built-in `fetch` takes no dispatcher of undici 6. */
+const packages = ['undici-7', 'undici'];
 
 it.each(packages)('fetch reaches services and other hosts through %s', async (name) => {
   const { stdout } = await promisify(execFile)(process.execPath, [program, name], {

@@ -41,8 +41,7 @@ const callers = {
   "Node's fetch": async (...args) => (await fetch(...args)).text(),
 };
 // Node.js 26 has undici 8, whose `fetch` works with no dispatcher of undici 6, not even with a plain `Agent`.
-if (name === 'undici-6' && parseInt(process.versions.undici, 10) >= 8)
-  delete callers["Node's fetch"];
+if (name === 'undici-6') delete callers["Node's fetch"];
 const results = {};
 for (const [kind, dispatcher] of Object.entries(dispatchers)) {
   for (const [caller, call] of Object.entries(callers)) {

@@ -9,12 +9,7 @@ import { expect, it } from 'vitest';
 
 const program = fileURLToPath(new URL('request-pairing.mjs', import.meta.url));
 
-/** Undici 8 itself does not run on Node.js 20. */
-const packages = [
-  'undici-6',
-  'undici',
-  ...(process.version.startsWith('v20.') ? [] : ['undici-8']),
-];
+const packages = ['undici-6', 'undici-7', 'undici'];
 
 it.each(packages.flatMap((name) => ['node', 'package'].map((first) => ({ name, first }))))(
   'request and fetch reach services and other hosts through $name (first dispatcher: $first)',

@@ -22,7 +22,7 @@ it('folkmoot/metrics loads neither XState nor a module for files', () => {
   const texts = filesOf('folkmoot/metrics', staticImports).map((file) =>
     readFileSync(file, 'utf8'),
   );
-  expect(texts.join('').match(/ from "(?:#xstate|node:fs)"/g)).toBeNull();
+  expect(texts.join('').match(/ from "(?:xstate|node:fs)"/g)).toBeNull();
 });
 
 it('only the bundle of a program that creates a node contains the worker thread', () => {

@@ -248,7 +248,7 @@ function blocksOf(guide: string, language = 'js'): readonly string[] {
 /** Type-checks and runs the guide's test of a writer and three log servers, and returns what it prints. */
 async function testTwoRoles(change: (code: string) => string, seed = 1): Promise<string> {
   const [example = ''] = blocksOf('TESTING-YOUR-SERVERS', 'ts');
-  const settings = `fc.configureGlobal({ seed: ${seed}, endOnFailure: true, includeErrorInReport: true });\n`;
+  const settings = `fc.configureGlobal({ seed: ${seed}, endOnFailure: true });\nfc.installGlobalPlugin(fc.defaultReporter({ includeErrorInReport: true }));\n`;
   const { errors, javaScript } = await compiled(settings + change(example));
   expect(errors).toBe('');
   await using run = paste(javaScript, {});

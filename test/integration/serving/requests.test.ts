@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import type { EventEmitter } from 'node:events';
 import * as http from 'node:http';
 import * as http2 from 'node:http2';
+import type { ServerHttp2Stream } from 'node:http2';
 import * as https from 'node:https';
 import * as net from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -168,7 +169,7 @@ describe.concurrent("the caller's deadline", () => {
     const server = http2.createServer();
     if (event === 'request') server.on('request', handler as never);
     else {
-      server.on('stream', (stream) => {
+      server.on('stream', (stream: ServerHttp2Stream) => {
         stream.respond();
         handler(stream, stream as never);
       });

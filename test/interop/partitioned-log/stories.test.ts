@@ -2,10 +2,10 @@
 // @module-tag long
 // @module-tag heavy
 
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { logStoriesWithEveryFault } from '../../property/registry/log-faults.ts';
+import { draw } from '../../support/runner/draws.ts';
 import type { LogStory } from '../../property/registry/log-faults.ts';
 import { etcdPeer } from '../../support/servers/etcd-server.ts';
 import { hasNamespaces } from '../../support/machine/peers.ts';
@@ -24,7 +24,7 @@ describe
         it.skipIf(backend === 'etcd' && etcdPeer?.status !== 'ready')(
           `always has every confirmed record on a disk, and in the end on exactly three, on ${backend}`,
           async () => {
-            const story = fc.sample(logStoriesWithEveryFault(), { seed, numRuns: 2 })[
+            const story = (await draw(logStoriesWithEveryFault(), { seed, numRuns: 2 }))[
               at
             ] as LogStory;
             expect(await playLogStory(story, backend)).toBeGreaterThan(50);

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isAhead } from '../../../src/catalogue/order.ts';
 import type { CatalogueVersion } from '../../../src/catalogue/order.ts';
@@ -159,8 +159,8 @@ class Story {
   }
 }
 
-it('a copy of a member’s services shows only states that the member had, and ends at its current one', () => {
-  fc.assert(
+it('a copy of a member’s services shows only states that the member had, and ends at its current one', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const story = new Story();
       for (const taken of steps) story.take(taken);

@@ -4,7 +4,7 @@
  */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
@@ -17,20 +17,20 @@ const replicates = (stories: typeof anything, options: SimulationOptions = {}) =
     settle(cluster);
   });
 
-it('after any faults, every node knows the services of all others, and none that nobody offered', () => {
-  fc.assert(replicates(anything), { numRuns: cases(120) });
+it('after any faults, every node knows the services of all others, and none that nobody offered', async () => {
+  await fc.assert(replicates(anything), { numRuns: cases(120) });
 });
 
-it('services replicate after any restart, with or without saved state, and with a clock that was set back', () => {
-  fc.assert(replicates(restarts), { numRuns: cases(120) });
+it('services replicate after any restart, with or without saved state, and with a clock that was set back', async () => {
+  await fc.assert(replicates(restarts), { numRuns: cases(120) });
 });
 
-it('services replicate when members are reaped and come back', () => {
+it('services replicate when members are reaped and come back', async () => {
   const limits = { reconnectTimeoutMs: 20_000, tombstoneTimeoutMs: 20_000, reapIntervalMs: 5_000 };
-  fc.assert(replicates(anything, { limits }), { numRuns: cases(80) });
+  await fc.assert(replicates(anything, { limits }), { numRuns: cases(80) });
 });
 
-it('services replicate even with a short tombstoneTimeoutMs and little bandwidth', () => {
+it('services replicate even with a short tombstoneTimeoutMs and little bandwidth', async () => {
   const registry = {
     tombstonesMax: 1,
     tombstoneTimeoutMs: 2_000,
@@ -39,13 +39,13 @@ it('services replicate even with a short tombstoneTimeoutMs and little bandwidth
     changeSetsPerSecondMax: 1,
     changeSetsBurstMax: 2,
   };
-  fc.assert(replicates(anything, { registry }), { numRuns: cases(80) });
+  await fc.assert(replicates(anything, { registry }), { numRuns: cases(80) });
 });
 
-it('services replicate when registries open one by one during faults', () => {
-  fc.assert(replicates(openings, { registry: false }), { numRuns: cases(80) });
+it('services replicate when registries open one by one during faults', async () => {
+  await fc.assert(replicates(openings, { registry: false }), { numRuns: cases(80) });
 });
 
-it('services replicate when nodes act on timeouts before they read their sockets', () => {
-  fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: cases(40) });
+it('services replicate when nodes act on timeouts before they read their sockets', async () => {
+  await fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: cases(40) });
 });

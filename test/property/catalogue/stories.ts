@@ -1,6 +1,6 @@
 /** What may happen to a cluster whose nodes offer services, as stories that fast-check draws and shrinks. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createSimulation } from '../../../src/testing/index.ts';
 import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';

@@ -4,7 +4,7 @@
  */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
 import { cases } from '../../support/runner/cases.ts';
@@ -64,7 +64,7 @@ class Engine {
 describe('after any registrations and check results, a node', () => {
   it('has published the current services, and leaks nothing', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 25 }),
         fc.integer({ min: 0, max: 3000 }),
         async (steps, lateMs) => {

@@ -95,7 +95,14 @@ function undiciCaller(dispatcher: Dispatcher, origin: string): Caller {
     send({ method, path, form, parts, signal }) {
       const body = bodyForms[form](parts) as Buffer;
       const headers = { 'x-path': path };
-      const sent = dispatcher.request({ origin, method, path, body, headers, signal });
+      const sent = dispatcher.request({
+        origin,
+        method,
+        path,
+        body,
+        headers,
+        signal: signal ?? null,
+      });
       // A caller may use its objects again, as soon as it has made the request.
       headers['x-path'] = 'changed';
       return sent.then((response) => response.body.text()).catch(codeOf);

@@ -10,7 +10,7 @@ import type { RequestOptions } from 'node:https';
 import { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
@@ -141,7 +141,7 @@ async function observe({ isTls, behaviour, agent: given, requests }: Exchange, i
 it('a node:http request sends the same bytes and emits the same events by name as by address', async () => {
   let reused = 0;
   await fc.assert(
-    fc.asyncProperty(exchanges, async (exchange) => {
+    fc.property(exchanges, async (exchange) => {
       const plain = await observe(exchange, false);
       expect(await observe(exchange, true)).toEqual(plain);
       if (JSON.stringify(plain.events).includes('["socket",1,false,true]')) reused += 1;

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as tls from 'node:tls';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { connect, createSocket } from '../../../src/clients/net/index.ts';
@@ -189,7 +189,7 @@ function timeOut(socket: Socket): Promise<void> {
 it('a socket behaves the same by name as by address when the server reads, stalls, refuses, resets or half-closes', async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(scenes, async (drawn) => {
+    fc.property(scenes, async (drawn) => {
       // `connect` reports a refusal with the code that its first release had.
       const scene: Scene = drawn.server === 'refuses' ? { ...drawn, form: 'createSocket' } : drawn;
       const plain = await context.run('caller', observe, scene, false);
@@ -228,7 +228,7 @@ it(
       atConnect: fc.constant<Call[]>([]),
     });
     await fc.assert(
-      fc.asyncProperty(slowScenes, async (opening) => {
+      fc.property(slowScenes, async (opening) => {
         const both = [observeSlowly(opening, false), observeSlowly(opening, true)];
         const [plain, named] = await Promise.all(both);
         expect(named).toEqual(plain);

@@ -4,12 +4,14 @@
 import { text } from 'node:stream/consumers';
 import type { Duplex } from 'node:stream';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import * as undici from 'undici';
 import { Agent, Headers } from 'undici';
 import type { Dispatcher } from 'undici';
 import { expect, it } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
+import type { Handler } from '../../../src/clients/undici/legacy-handlers.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
 import { testCertificate as ca } from '../../unit/clients/certificate.ts';
@@ -46,9 +48,12 @@ const header = fc.oneof(
   ),
 );
 
+/** The `Agent` of undici 8 refuses a legacy handler, so there is nothing to compare with. */
+const legacyWays = 'Dispatcher1Wrapper' in undici ? [] : ['legacy handler'];
+
 const requests = fc.record({
   /** Undici itself changes the events of a legacy handler behind any interceptor, so that pair is not drawn. */
-  way: fc.constantFrom('legacy handler', 'current handler', 'interceptor'),
+  way: fc.constantFrom(...legacyWays, 'current handler', 'interceptor'),
   isTls: fc.constantFrom(false, false, false, true),
   behaviour: fc.constantFrom(...behaviourNames),
   method: fc.constantFrom('GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS'),
@@ -101,7 +106,7 @@ function eventsOf(dispatcher: Dispatcher, origin: string, request: Request): Pro
       onRequestSent: () => note('request sent'),
       onResponseStarted: () => note('response started'),
     };
-    const legacy: Dispatcher.DispatchHandler = {
+    const legacy: Handler = {
       onConnect(abort) {
         control.abort = abort as typeof control.abort;
         note('start');
@@ -179,7 +184,7 @@ function isComparable({ reaction, reactsAt }: Request, plain: readonly unknown[]
 it('an undici request sends the same bytes and emits the same events by name as by address', async () => {
   let answered = 0;
   await fc.assert(
-    fc.asyncProperty(requests, async (request) => {
+    fc.property(requests, async (request) => {
       const plain = await observe(request, false);
       fc.pre(isComparable(request, plain.events));
       expect(await observe(request, true)).toEqual(plain);

@@ -1,7 +1,7 @@
 /** Distance, a tunnel and a proxy are not faults, and hide no fault. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -22,7 +22,7 @@ const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].m
 );
 
 const onAnyNetwork = (holds: (scene: Scene) => Promise<void>): Promise<void> =>
-  fc.assert(fc.asyncProperty(scenes, holds), { numRuns: examples.length + cases(8), examples });
+  fc.assert(fc.property(scenes, holds), { numRuns: examples.length + cases(8), examples });
 
 it('on any healthy network, no key moves, no request is sent twice, and no member is suspected', () =>
   onAnyNetwork(async (scene) => {

@@ -1,6 +1,6 @@
 /** In every combination of the options that choose an instance, each option keeps its promise. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it, vi } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
@@ -54,7 +54,7 @@ const stories = fc.record({
 
 it('with any options, calls avoid failing and rejected instances, stay in their zone, and reach the owners of their keys', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       stories,
       async ({ options: drawn, inZone, outside, failing, isKeyed, rejected, seed }) => {
         const where = ({ meta }: ServiceInstance) => meta['canary'] === undefined;
@@ -109,7 +109,7 @@ it('with any options, calls avoid failing and rejected instances, stay in their 
 it('with any options, equal instances get equal shares, also just after a fault of all has ended', async () => {
   const faults = fc.constantFrom('none', 'closed', 'errors', 'slow');
   await fc.assert(
-    fc.asyncProperty(stories, faults, async ({ options, inZone, outside, seed }, fault) => {
+    fc.property(stories, faults, async ({ options, inZone, outside, seed }, fault) => {
       const zones = Array.from({ length: inZone + 1 + outside }, (_, at) =>
         at <= inZone ? 'a' : 'b',
       );

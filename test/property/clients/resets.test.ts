@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fetch, request } from 'undici';
 import { expect, it } from 'vitest';
 
@@ -117,7 +117,7 @@ it.each(Object.entries(clients))(
     const nodes = ['caller', 'web-1', 'web-2'];
     const resets = schedules({ nodes, kinds: ['reset'], waitSecondsMax: 2 });
     let failures = 0;
-    const property = fc.asyncProperty(resets, async (schedule) => {
+    const property = fc.property(resets, async (schedule) => {
       failures += await play(schedule, clientOf);
     });
     await fc.assert(property, { numRuns: cases(100) });

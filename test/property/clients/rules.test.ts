@@ -7,7 +7,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -72,7 +72,7 @@ const options = { strategy: 'round-robin', silenceMs: 5 } as const;
 it('a write never reaches a second instance, though reads do', async () => {
   const seen = { readsResent: 0, writesLost: 0 };
   await fc.assert(
-    fc.asyncProperty(stories(faults), async (story) => {
+    fc.property(stories(faults), async (story) => {
       using fleet = await Fleet.of(3, story.isTls);
       using caller = byName(story, fleet, options);
       const outcomes = await play(fleet, caller, story);
@@ -94,7 +94,7 @@ it('a write never reaches a second instance, though reads do', async () => {
 it('every copy of a request is the same request, and none is sent in clear text', async () => {
   let bodiesResent = 0;
   await fc.assert(
-    fc.asyncProperty(stories([...faults, 'restart', 'restart']), async (story) => {
+    fc.property(stories([...faults, 'restart', 'restart']), async (story) => {
       using fleet = await Fleet.of(3, story.isTls);
       const allowed = story.library === 'undici' && { retryNonIdempotent: true };
       using caller = byName(story, fleet, { ...options, ...allowed });
@@ -123,7 +123,7 @@ it('a signal, a timeout or destroy ends a request in every phase', async () => {
   });
   const forEver = { waitMs: 600_000, connectTimeoutMs: 600_000, attemptsMax: 9 };
   await fc.assert(
-    fc.asyncProperty(stories(['pause', 'vanish', 'drain', 'kill']), endings, async (drawn, end) => {
+    fc.property(stories(['pause', 'vanish', 'drain', 'kill']), endings, async (drawn, end) => {
       const story = { ...drawn, isTls: end.isTls };
       using fleet = await Fleet.of(3, story.isTls);
       using caller = byName(story, fleet, { ...options, ...forEver });
@@ -150,7 +150,7 @@ it('a signal, a timeout or destroy ends a request in every phase', async () => {
 it('however many responses are open, the next request is sent', async () => {
   const others = stories(['none', 'kill', 'drain'], 2);
   await fc.assert(
-    fc.asyncProperty(others, fc.integer({ min: 65, max: 140 }), async (drawn, streams) => {
+    fc.property(others, fc.integer({ min: 65, max: 140 }), async (drawn, streams) => {
       const story: Story = { ...drawn, isTls: false, faults: ['none', ...drawn.faults] };
       using fleet = await Fleet.of(3, false);
       using caller = byName(story, fleet);
@@ -168,7 +168,7 @@ it('however many responses are open, the next request is sent', async () => {
 it('a request by name succeeds, or fails as the same request by address does', async () => {
   const codes = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(stories(['pause', 'kill', 'restart'], 1), async (drawn) => {
+    fc.property(stories(['pause', 'kill', 'restart'], 1), async (drawn) => {
       // With idle connections, the plain client's error depends on whether it has seen them close.
       const isWarm = drawn.isWarm && drawn.faults[0] !== 'kill';
       const story = { ...drawn, isWarm, calls: drawn.calls.slice(0, 1) };
@@ -193,7 +193,7 @@ it('a request by name succeeds, or fails as the same request by address does', a
 
 it('a caller that was blocked while an instance stopped loses no write', async () => {
   await fc.assert(
-    fc.asyncProperty(stories(['kill', 'drain'], 1), async (drawn) => {
+    fc.property(stories(['kill', 'drain'], 1), async (drawn) => {
       const stop: Fault[] = [...drawn.faults, 'none'];
       const story = { ...drawn, faults: stop, isWarm: true, isCallerBlocked: true };
       using fleet = await Fleet.of(2, story.isTls);

@@ -1,6 +1,6 @@
 /** After the last fault a cluster converges in bounded time: all live nodes see the same members. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { lay, networks } from './networks.ts';
@@ -14,23 +14,23 @@ const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
     settle(cluster);
   });
 
-it('all nodes agree on the members after any faults', () => {
-  fc.assert(converges(anything), { numRuns: cases(60) });
+it('all nodes agree on the members after any faults', async () => {
+  await fc.assert(converges(anything), { numRuns: cases(60) });
 });
 
-it('all nodes agree on the members after any faults, with the profile local', () => {
-  fc.assert(converges(anything, { profile: 'local' }), { numRuns: cases(30) });
+it('all nodes agree on the members after any faults, with the profile local', async () => {
+  await fc.assert(converges(anything, { profile: 'local' }), { numRuns: cases(30) });
 });
 
-it('all nodes agree on the members, even if they act on timeouts before they read their sockets', () => {
-  fc.assert(converges(anything, { driver: 'naive' }), { numRuns: cases(30) });
+it('all nodes agree on the members, even if they act on timeouts before they read their sockets', async () => {
+  await fc.assert(converges(anything, { driver: 'naive' }), { numRuns: cases(30) });
 });
 
-it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
-  fc.assert(converges(conflicts), { numRuns: cases(60) });
+it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', async () => {
+  await fc.assert(converges(conflicts), { numRuns: cases(60) });
 });
 
-it('all nodes list the new tags of a node that restarts with them, however soon', () => {
+it('all nodes list the new tags of a node that restarts with them, however soon', async () => {
   const restarts = fc.record({
     name: fc.constantFrom('n4', 'n5', 'n6'),
     afterMs: fc.constantFrom(0, 0, 500, 20_000),
@@ -48,10 +48,10 @@ it('all nodes list the new tags of a node that restarts with them, however soon'
         expect(node.members.get(name)?.tags.get('role')).toBe(role);
     }
   });
-  fc.assert(property, { numRuns: cases(60) });
+  await fc.assert(property, { numRuns: cases(60) });
 });
 
-it('all nodes agree on the members after any faults, on any network', () => {
+it('all nodes agree on the members after any faults, on any network', async () => {
   const property = fc.property(anything, networks, (story, network) => {
     const cluster = newCluster(story.seed);
     const { faults, nodes } = cluster.simulation;
@@ -61,10 +61,10 @@ it('all nodes agree on the members after any faults, on any network', () => {
     tell(cluster, story);
     settle(cluster);
   });
-  fc.assert(property, { numRuns: cases(30) });
+  await fc.assert(property, { numRuns: cases(30) });
 });
 
-it('every queue stays within its limit, and the nodes still agree', () => {
+it('every queue stays within its limit, and the nodes still agree', async () => {
   const limits = { broadcastQueueMax: 4, eventSlots: 8, querySlots: 8 };
-  fc.assert(converges(anything, { limits }), { numRuns: cases(30) });
+  await fc.assert(converges(anything, { limits }), { numRuns: cases(30) });
 });

@@ -1,7 +1,7 @@
 /** Survivors know within seconds which processes have ended, and do not mistake a rejecting firewall for that. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { seededRandom, shuffle } from '../../../src/utils/random.ts';
@@ -38,7 +38,7 @@ function planOf(names: readonly string[], { seed, nodes, percent, runs, overMs }
     .toSorted((one, other) => one.atMs - other.atMs);
 }
 
-it('whichever of up to 100 processes end, every survivor knows within 10 s, and mostly within 3', () => {
+it('whichever of up to 100 processes end, every survivor knows within 10 s, and mostly within 3', async () => {
   const tookMs: number[] = [];
   const property = fc.property(endings(100), (ending) => {
     const sim = createSimulation({ ...quiet, seed: ending.seed });
@@ -52,14 +52,14 @@ it('whichever of up to 100 processes end, every survivor knows within 10 s, and 
     tookMs.push(sim.runUntil(isKnown, { withinMs: 10_000, everyMs: 100 }));
     sim.assertConverged();
   });
-  fc.assert(property, { numRuns: cases(100), unbiased: true });
+  await fc.assert(property, { numRuns: cases(100), plugins: [fc.unbiased()] });
   expectOverall(() =>
     expect(tookMs.filter((ms) => ms <= 3_000).length).toBeGreaterThan(0.9 * tookMs.length),
   );
 });
 
 it('scaling down without a leave freezes no registry, and removes the instances within 10 s', async () => {
-  const property = fc.asyncProperty(endings(30), async (ending) => {
+  const property = fc.property(endings(30), async (ending) => {
     let wasFrozen = false;
     const cluster = await startCluster({ nodes: ending.nodes, seed: ending.seed }, async (node) => {
       const registry = await createRegistry(node);
@@ -86,10 +86,10 @@ it('scaling down without a leave freezes no registry, and removes the instances 
     expect(wasFrozen).toBe(false);
     for (const name of survivors) cluster.crash(name);
   });
-  await fc.assert(property, { numRuns: cases(40), unbiased: true });
+  await fc.assert(property, { numRuns: cases(40), plugins: [fc.unbiased()] });
 });
 
-it('a firewall that rejects between two groups makes no live process look ended, also while others end', () => {
+it('a firewall that rejects between two groups makes no live process look ended, also while others end', async () => {
   const size = fc.integer({ min: 2, max: 10 });
   const scenes = fc.record({
     seed: seeds,
@@ -120,5 +120,5 @@ it('a firewall that rejects between two groups makes no live process look ended,
     expect(found.filter((name) => !ended!.includes(name))).toEqual([]);
     expect(found.length > 0).toBe(scene.ended > 0);
   });
-  fc.assert(property, { numRuns: cases(60), unbiased: true });
+  await fc.assert(property, { numRuns: cases(60), plugins: [fc.unbiased()] });
 });

@@ -1,6 +1,6 @@
 /** Two or more survivors fail any number of lost machines about as fast as a single one. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -18,7 +18,7 @@ function meanMs(loss: Loss): number {
 
 it.each(['lan', 'wan', 'local'] as const)(
   'among up to 100 members, many lost machines fail within 1.5 times the mean time for one (%s)',
-  (profile) => {
+  async (profile) => {
     const losses = fc.record({
       seed: fc.noShrink(fc.nat(2 ** 30)),
       nodes: fc.oneof(fc.integer({ min: 4, max: 20 }), fc.integer({ min: 21, max: 100 })),
@@ -33,6 +33,6 @@ it.each(['lan', 'wan', 'local'] as const)(
     const examples: [{ seed: number; nodes: number; percent: number }][] = [
       [{ seed: 1, nodes: 4, percent: 0 }],
     ];
-    fc.assert(property, { numRuns: 1 + cases(10), unbiased: true, examples });
+    await fc.assert(property, { numRuns: 1 + cases(10), plugins: [fc.unbiased()], examples });
   },
 );

@@ -1,6 +1,6 @@
 /** The networks that people have: regions, a tunnel, and a proxy in front of all TCP. None of them is a fault. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Faults } from '../../../src/testing/index.ts';
 

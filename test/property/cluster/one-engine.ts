@@ -1,6 +1,6 @@
 /** One engine, and what others can say to it: the steps of properties that need no cluster. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Engine } from '../../../src/core/engine.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { EngineOptions } from '../../../src/core/options.ts';

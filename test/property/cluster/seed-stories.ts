@@ -1,6 +1,6 @@
 /** Stories of servers that know nothing of each other but one source of seeds, which is not to be trusted. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom } from '../../../src/utils/random.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/index.ts';

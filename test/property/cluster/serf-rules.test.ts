@@ -1,6 +1,6 @@
 /** With Serf's plain rules, the engine agrees with a model of Serf after any messages in any order. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
@@ -102,8 +102,8 @@ const claimBeforeLeave: readonly Said[] = [
   { kind: 'dead', name: 'x', incarnation: 1, isOwn: true },
 ];
 
-it('apart from the safeguards that Folkmoot adds, any messages in any order give the same members as in Serf', () => {
-  fc.assert(
+it('apart from the safeguards that Folkmoot adds, any messages in any order give the same members as in Serf', async () => {
+  await fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine({ actsAtOnce: true });
       const reference = new ReferenceSerf(self, selfIp);
@@ -125,8 +125,8 @@ it('apart from the safeguards that Folkmoot adds, any messages in any order give
   );
 });
 
-it('the facts that a node reports add up to its member list after every message', () => {
-  fc.assert(
+it('the facts that a node reports add up to its member list after every message', async () => {
+  await fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine();
       const folded: Members = new Map();

@@ -1,6 +1,6 @@
 /** Whatever happens to fewer than a third of the machines, no healthy member reports a healthy member as failed. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
@@ -11,9 +11,9 @@ it.each([
   { profile: 'local', numRuns: 10 },
 ] as const)(
   'while fewer than a third of the machines are sick, no healthy member reports another as failed ($profile)',
-  ({ profile, numRuns }) => {
+  async ({ profile, numRuns }) => {
     let sickFailures = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(sickStories({ min: 4, max: 16 }), (story) => {
         const outcome = tellSickStory(story, { profile });
         expect(outcome.falseFailures).toEqual([]);

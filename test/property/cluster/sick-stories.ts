@@ -1,6 +1,6 @@
 /** Stories in which fewer than a third of the machines have bad links or pause, and the others have no fault at all. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { seededRandom, shuffle } from '../../../src/utils/random.ts';
 import type { Random } from '../../../src/utils/random.ts';
 import { createSimulation } from '../../../src/testing/index.ts';

@@ -1,6 +1,6 @@
 /** What may happen to a cluster, as stories that fast-check draws, shrinks and prints. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createSimulation } from '../../../src/testing/index.ts';
 import { formatOperation } from '../../../src/testing/scenarios/operation.ts';
 import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';

@@ -1,7 +1,7 @@
 /** Coordinates stay valid, whatever coordinates peers send and whatever round-trip times are measured. */
 
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rttSecondsMax } from '../../../src/coordinates/coordinate-client.ts';
 import { defaultCoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';
@@ -60,8 +60,8 @@ const knowledge = (seed: number): Coordinates =>
   new Coordinates({ ownName: 'self', peersMax, random: seededRandom(seed) });
 
 describe('after any sequence of pings, whatever they claim and however long they took', () => {
-  it('the node’s coordinate is valid, and so is every distance', () => {
-    fc.assert(
+  it('the node’s coordinate is valid, and so is every distance', async () => {
+    await fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const known = knowledge(seed);
         for (const { name, coordinate, rttSeconds, isForgotten } of met) {
@@ -74,8 +74,8 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('each ping was either accepted or counted as refused, and a refused ping moved nothing', () => {
-    fc.assert(
+  it('each ping was either accepted or counted as refused, and a refused ping moved nothing', async () => {
+    await fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const known = knowledge(seed);
         for (const { name, coordinate, rttSeconds } of met) {
@@ -94,8 +94,8 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('the same pings and the same random numbers lead to the same coordinate', () => {
-    fc.assert(
+  it('the same pings and the same random numbers lead to the same coordinate', async () => {
+    await fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const [one, other] = [knowledge(seed), knowledge(seed)];
         for (const { name, coordinate, rttSeconds } of met) {
@@ -111,13 +111,13 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('honest pings correct the coordinate again', () => {
+  it('honest pings correct the coordinate again', async () => {
     const peers = [0, 1, 2].map((axis) => ({
       ...originCoordinate(defaultCoordinateConfig),
       vec: Array.from({ length: dimensions }, (_, at) => (at === axis ? 0.05 : 0)),
       error: 0.05,
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const known = knowledge(seed);
         for (const { name, coordinate, rttSeconds } of met) {
@@ -135,8 +135,8 @@ describe('after any sequence of pings, whatever they claim and however long they
 });
 
 describe('the distance between the coordinates of any two honest nodes', () => {
-  it('is the same in both directions, up to a nanosecond, and not negative', () => {
-    fc.assert(
+  it('is the same in both directions, up to a nanosecond, and not negative', async () => {
+    await fc.assert(
       fc.property(plausible, plausible, (a, b) => {
         const [there, back] = [distance(a, b), distance(b, a)];
         expect(there).toBeGreaterThanOrEqual(0);
@@ -148,8 +148,8 @@ describe('the distance between the coordinates of any two honest nodes', () => {
     );
   });
 
-  it('is no shorter than the heights, and raw distances keep the triangle inequality', () => {
-    fc.assert(
+  it('is no shorter than the heights, and raw distances keep the triangle inequality', async () => {
+    await fc.assert(
       fc.property(plausible, plausible, plausible, (a, b, c) => {
         expect(rawDistance(a, b)).toBeGreaterThanOrEqual(a.height + b.height);
         const detour = rawDistance(a, c) + rawDistance(c, b);
@@ -161,10 +161,10 @@ describe('the distance between the coordinates of any two honest nodes', () => {
 });
 
 describe('sorting by distance', () => {
-  it('keeps every item, and puts none before one that is nearer', () => {
+  it('keeps every item, and puts none before one that is nearer', async () => {
     const names = fc.uniqueArray(fc.string({ maxLength: 4 }), { maxLength: 20 });
     const placed = fc.array(fc.tuple(fc.string({ maxLength: 4 }), fc.oneof(plausible, hostile)));
-    fc.assert(
+    await fc.assert(
       fc.property(names, placed, fc.string({ maxLength: 4 }), (items, places, from) => {
         const view = new Map(places);
         const sorted = nearestFirst(view, from, items, (name) => name);

@@ -1,7 +1,7 @@
 /** Whatever a stranger sends to the DNS port, it is answered within bounds, or not at all. */
 
 import { decode } from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MemberNames } from '../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../src/ports/dns/read-query.ts';
@@ -56,9 +56,9 @@ const near = fc
 
 const input = fc.oneof({ arbitrary: near, weight: 3 }, fc.uint8Array({ maxLength: 80 }));
 
-it('the DNS port answers any bytes with a valid message of the allowed size, or not at all', () => {
+it('the DNS port answers any bytes with a valid message of the allowed size, or not at all', async () => {
   let answered = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(input, (bytes) => {
       const query = readQuery(bytes);
       if (query?.question === undefined) return;

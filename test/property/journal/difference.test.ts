@@ -1,6 +1,6 @@
 /** The facts that are derived from a checkpoint turn any earlier view into that checkpoint. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { factsBetween } from '../../../src/journal/difference.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
@@ -20,8 +20,8 @@ const gaps = fc.tuple(histories, histories).map(([before, missed]) => {
 });
 
 describe('the facts with which a blocked main thread catches up', () => {
-  it('turn the known members into the current ones, field by field', () => {
-    fc.assert(
+  it('turn the known members into the current ones, field by field', async () => {
+    await fc.assert(
       fc.property(gaps, ({ known, now, at }) => {
         const folded: Members = new Map(known);
         for (const fact of factsBetween(known, now, at)) evolve(folded, fact);
@@ -31,8 +31,8 @@ describe('the facts with which a blocked main thread catches up', () => {
     );
   });
 
-  it('are empty when nothing has changed, even if the records are copies', () => {
-    fc.assert(
+  it('are empty when nothing has changed, even if the records are copies', async () => {
+    await fc.assert(
       fc.property(gaps, ({ now, at }) => {
         const copies = now.map((member) => ({ ...member, tags: new Map(member.tags) }));
         expect(factsBetween(byName(now), copies, at)).toEqual([]);
@@ -41,8 +41,8 @@ describe('the facts with which a blocked main thread catches up', () => {
     );
   });
 
-  it('give a subscriber of member$ the current members and their tags', () => {
-    fc.assert(
+  it('give a subscriber of member$ the current members and their tags', async () => {
+    await fc.assert(
       fc.property(gaps, ({ known, now, at }) => {
         const view = new MemberView();
         view.reset({ members: [...known.values()] }, at);

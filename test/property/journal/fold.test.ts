@@ -1,6 +1,6 @@
 /** The journal, the view and the plain fold agree after every fact of every history. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Journal, replay } from '../../../src/journal/journal.ts';
 import { isReachable } from '../../../src/machines/member-product.ts';
@@ -13,8 +13,8 @@ import { Walk, histories } from '../machines/walk.ts';
 const bounds = fc.integer({ min: 1, max: 20 });
 
 describe('replaying the journal', () => {
-  it('gives the current members after every fact, however few facts the journal keeps', () => {
-    fc.assert(
+  it('gives the current members after every fact, however few facts the journal keeps', async () => {
+    await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const journal = new Journal({ journalEntriesMax });
         const view = new MemberView({ journal });
@@ -36,8 +36,8 @@ describe('replaying the journal', () => {
     );
   });
 
-  it('gives the members at any time that the journal still covers', () => {
-    fc.assert(
+  it('gives the members at any time that the journal still covers', async () => {
+    await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const journal = new Journal({ journalEntriesMax });
         const views: Members[] = [new Map()];
@@ -55,8 +55,8 @@ describe('replaying the journal', () => {
     );
   });
 
-  it('gives the same members with and without a checkpoint in the middle', () => {
-    fc.assert(
+  it('gives the same members with and without a checkpoint in the middle', async () => {
+    await fc.assert(
       fc.property(histories, fc.nat(), (history, cut) => {
         const journal = new Journal();
         for (const fact of new Walk(history).facts) journal.append(fact);
@@ -68,8 +68,8 @@ describe('replaying the journal', () => {
     );
   });
 
-  it('gives the current members when checkpoints replace missed facts', () => {
-    fc.assert(
+  it('gives the current members when checkpoints replace missed facts', async () => {
+    await fc.assert(
       fc.property(histories, histories, histories, (before, missed, after) => {
         const journal = new Journal({ journalEntriesMax: 10 });
         const view = new MemberView({ journal });

@@ -1,6 +1,6 @@
 /** The journal returns the members as they were at a given time, and exactly the facts that match a query. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
@@ -14,8 +14,8 @@ import { Walk, histories } from '../machines/walk.ts';
 const bounds = fc.integer({ min: 1, max: 60 });
 
 describe('the members that the journal reports for a given time', () => {
-  it('follow from all facts until then, or the journal says that it does not know', () => {
-    fc.assert(
+  it('follow from all facts until then, or the journal says that it does not know', async () => {
+    await fc.assert(
       fc.property(histories, bounds, fc.nat(), (history, journalEntriesMax, offset) => {
         const walk = new Walk(history);
         const journal = journalOf(walk, journalEntriesMax);
@@ -32,8 +32,8 @@ describe('the members that the journal reports for a given time', () => {
     );
   });
 
-  it('are the current members, if nothing has happened since', () => {
-    fc.assert(
+  it('are the current members, if nothing has happened since', async () => {
+    await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const walk = new Walk(history);
         const journal = journalOf(walk, journalEntriesMax);
@@ -47,8 +47,8 @@ describe('the members that the journal reports for a given time', () => {
 });
 
 describe('a query of the history', () => {
-  it('returns exactly the stored facts that match, in order', () => {
-    fc.assert(
+  it('returns exactly the stored facts that match, in order', async () => {
+    await fc.assert(
       fc.property(
         histories,
         bounds,
@@ -75,8 +75,8 @@ describe('a query of the history', () => {
 });
 
 describe('the reasons for a status', () => {
-  it('are a few stored facts, in order, that explain the current status', () => {
-    fc.assert(
+  it('are a few stored facts, in order, that explain the current status', async () => {
+    await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const walk = new Walk(history);
         const journal = journalOf(walk, journalEntriesMax);

@@ -1,6 +1,6 @@
 /** Every public stream shows a member only on a path of the lifecycle machine, even if facts arrive one by one. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createActor } from 'xstate';
 
@@ -31,7 +31,7 @@ const lives = histories.map((history) =>
 
 it('every stream shows only the changes of status that lifecycleMachine allows', async () => {
   await fc.assert(
-    fc.asyncProperty(lives, async (life) => {
+    fc.property(lives, async (life) => {
       const view = new MemberView();
       const seen = await subscribe(view);
       const walk = new Walk();

@@ -1,6 +1,6 @@
 /** Whoever follows `status$` or `members$` knows what `members` shows, after any history and over any gap. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
@@ -8,8 +8,8 @@ import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 describe('the streams of members', () => {
-  it('give a subscriber the current status of every member', () => {
-    fc.assert(
+  it('give a subscriber the current status of every member', async () => {
+    await fc.assert(
       fc.property(histories, histories, (heard, missed) => {
         const view = new MemberView();
         const statuses = new Map<string, string>();

@@ -1,6 +1,6 @@
 /** The check machine agrees with two small, independent reference models. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createActor, fromPromise } from 'xstate';
 import { checkMachine, statusOfCheck } from '../../../src/machines/index.ts';
@@ -52,8 +52,8 @@ function shownAfter(
 }
 
 describe('the thresholds `rise` and `fall` of a health check', () => {
-  it('give the same status as a direct count of the latest results, for any results', () => {
-    fc.assert(
+  it('give the same status as a direct count of the latest results, for any results', async () => {
+    await fc.assert(
       fc.property(fc.array(status, { maxLength: 60 }), fc.record(rules), (results, given) => {
         const actor = createActor(checkMachine, {
           clock: new ManualClock(),
@@ -102,7 +102,7 @@ function timetable(all: readonly Run[], intervalMs: number, timeoutMs: number) {
 describe('the runs of a health check', () => {
   it('start on time, never overlap, and end within their timeout', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyRuns,
         fc.integer({ min: 100, max: 1000 }),
         fc.integer({ min: 50, max: 1000 }),

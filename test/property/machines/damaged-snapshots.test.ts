@@ -1,6 +1,6 @@
 /** After any damage to a follower's part of a snapshot, its parent still hears of the members. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createActor, createMachine } from 'xstate';
 import type { AnyActorLogic, AnyEventObject } from 'xstate';
@@ -73,7 +73,7 @@ const member = {
   meta: expect.any(Uint8Array),
 };
 
-it('followMembers reports the present members and their changes after any damage to its snapshot', () => {
+it('followMembers reports the present members and their changes after any damage to its snapshot', async () => {
   const property = fc.property(damages, (drawn) => {
     const events = eventsAfter(drawn, followMembers).filter((event) => 'member' in event);
     const statesOf = (name: string): string[] =>
@@ -87,10 +87,10 @@ it('followMembers reports the present members and their changes after any damage
       for (const tag of event['member'].tags.values()) expect(tag).toBeTypeOf('string');
     }
   });
-  fc.assert(property, { numRuns: cases(1_000) });
+  await fc.assert(property, { numRuns: cases(1_000) });
 });
 
-it('followMember reports its member’s status and changes after any damage to its snapshot', () => {
+it('followMember reports its member’s status and changes after any damage to its snapshot', async () => {
   const property = fc.property(damages, (drawn) => {
     const snapshots = eventsAfter(drawn, (node) => followMember(node, 'web')).map(
       (event) => event['snapshot'],
@@ -105,5 +105,5 @@ it('followMember reports its member’s status and changes after any damage to i
       expect(context.change).toMatchObject({ to: value, member });
     }
   });
-  fc.assert(property, { numRuns: cases(1_000) });
+  await fc.assert(property, { numRuns: cases(1_000) });
 });

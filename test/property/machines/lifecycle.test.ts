@@ -1,6 +1,6 @@
 /** After any messages in any order, the lifecycle machine agrees with an engine that follows Serf's plain rules. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
@@ -146,10 +146,10 @@ function take(twins: Twins, each: Step): void {
 
 it(
   'apart from the safeguards that Folkmoot adds to Serf, lifecycleMachine has the status that a node lists',
-  () => {
+  async () => {
     const taken = new Set<string>();
     const arrow = (from: string, to: string, event: string): string => `${from} > ${to} : ${event}`;
-    fc.assert(
+    await fc.assert(
       fc.property(timeouts, storiesOf(step, format, 'max'), (given, { list }) => {
         const twins = new Twins(given, (...change) => taken.add(arrow(...change)));
         for (const each of list) {

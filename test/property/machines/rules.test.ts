@@ -1,6 +1,6 @@
 /** In every state, the machines accept exactly the messages that SWIM and Serf accept, remember them, and report them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
@@ -47,7 +47,7 @@ function bySwim(state: NodeState, known: number, event: NodeMachineEvent): Outco
   return fails ? ['failed', incarnation, 'node-failed'] : undefined;
 }
 
-it('the node machine follows SWIM, so the timer of a refuted suspicion fails nobody', () => {
+it('the node machine follows SWIM, so the timer of a refuted suspicion fails nobody', async () => {
   const property = fc.property(clock, clock, (known, said) => {
     for (const state of ['unknown', 'alive', 'suspect', 'failed', 'left'] as const) {
       const context = { incarnation: state === 'unknown' ? 0 : known };
@@ -61,7 +61,7 @@ it('the node machine follows SWIM, so the timer of a refuted suspicion fails nob
       }
     }
   });
-  fc.assert(property, { numRuns: cases(300) });
+  await fc.assert(property, { numRuns: cases(300) });
 });
 
 function memberEvents(time: number): MemberMachineEvent[] {
@@ -100,7 +100,7 @@ function bySerf(state: MemberState, known: number, event: MemberMachineEvent): O
   return [state, time, 'member-time-advanced'];
 }
 
-it('the member machine follows Serf, so only an intent with a later Lamport time has an effect', () => {
+it('the member machine follows Serf, so only an intent with a later Lamport time has an effect', async () => {
   const property = fc.property(clock, clock, (known, said) => {
     for (const state of ['none', 'alive', 'leaving', 'left', 'failed'] as const) {
       const context = { statusTime: state === 'none' ? 0 : known };
@@ -114,5 +114,5 @@ it('the member machine follows Serf, so only an intent with a later Lamport time
       }
     }
   });
-  fc.assert(property, { numRuns: cases(300) });
+  await fc.assert(property, { numRuns: cases(300) });
 });

@@ -3,7 +3,7 @@
  * engine couples them, and out come facts. Used wherever a property needs histories that can happen.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
 import { heardBySerf } from '../../../src/machines/member-product.ts';

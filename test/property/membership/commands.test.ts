@@ -1,6 +1,6 @@
 /** A node announces its new tags, or refuses them whole. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { metaBytesMax } from '../../../src/model/messages/message-bounds.ts';
 import { codec } from '../../../src/wire/codec.ts';
@@ -8,7 +8,7 @@ import { cases } from '../../support/runner/cases.ts';
 import { tagsOf } from '../../unit/core/scene-messages.ts';
 import { Scene, outcomeOf } from '../../unit/core/scene.ts';
 
-it('a node takes and announces new tags if they fit, and otherwise keeps the old ones', () => {
+it('a node takes and announces new tags if they fit, and otherwise keeps the old ones', async () => {
   const longest = metaBytesMax - (codec.encodeTags(tagsOf('x'.repeat(300))).length - 300);
   const lengths = fc.array(fc.constantFrom(1, 2, longest, longest + 1), { minLength: 1 });
   const property = fc.property(lengths, (story) => {
@@ -28,5 +28,5 @@ it('a node takes and announces new tags if they fit, and otherwise keeps the old
       expect(scene.sent('alive')[0]?.meta).toEqual(fits ? codec.encodeTags(tags) : undefined);
     }
   });
-  fc.assert(property, { numRuns: cases(200) });
+  await fc.assert(property, { numRuns: cases(200) });
 });

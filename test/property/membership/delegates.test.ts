@@ -1,6 +1,6 @@
 /** No member, address or tags get in without the consent of the user's delegate, and consent is enough. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { addressOf, alive, tagsOf } from '../../unit/core/scene-messages.ts';
@@ -26,7 +26,7 @@ const claim = fc.record({
   incarnation: fc.integer({ min: 1, max: 4 }),
 });
 
-it('a new member is listed only with an address and tags that the alive delegate has accepted', () => {
+it('a new member is listed only with an address and tags that the alive delegate has accepted', async () => {
   const claims = fc.array(claim, { minLength: 1, maxLength: 4 });
   const property = fc.property(claims, (story) => {
     const scene = sceneWith('alive', false);
@@ -53,5 +53,5 @@ it('a new member is listed only with an address and tags that the alive delegate
     ]);
     expect(scene.drops['vetoed'] ?? 0).toBe(asked.filter(({ role }) => role === 'banned').length);
   });
-  fc.assert(property, { numRuns: cases(1_500) });
+  await fc.assert(property, { numRuns: cases(1_500) });
 });

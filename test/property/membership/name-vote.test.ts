@@ -1,6 +1,6 @@
 /** A node gives up its name only if another process answers to it, and most voters know that other address. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ipToBytes } from '../../../src/model/addresses/address.ts';
 import type { Address } from '../../../src/model/addresses/address.ts';
@@ -33,7 +33,7 @@ const ballot = fc.oneof(
 
 const votesOf = (scene: Scene) => new Map(scene.sent('query').map((query) => [query.id, query]));
 
-it('if two processes use one name, a node keeps it only with a majority of the votes, or if nobody votes', () => {
+it('if two processes use one name, a node keeps it only with a majority of the votes, or if nobody votes', async () => {
   const elections = fc.array(fc.array(ballot, { maxLength: 4 }), { minLength: 1, maxLength: 2 });
   const property = fc.property(elections, (story) => {
     const scene = new Scene().meet(...crowd(4));
@@ -65,5 +65,5 @@ it('if two processes use one name, a node keeps it only with a majority of the v
       expect(scene.member('a')).toMatchObject({ ...own, status: 'alive' });
     }
   });
-  fc.assert(property, { numRuns: cases(1_000) });
+  await fc.assert(property, { numRuns: cases(1_000) });
 });

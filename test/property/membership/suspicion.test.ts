@@ -1,6 +1,6 @@
 /** A member fails only if its latest suspicion has lasted for its whole timeout. An earlier suspicion has no effect. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { alive, crowd } from '../../unit/core/scene-messages.ts';
@@ -27,8 +27,8 @@ function refute(scene: Scene): void {
   scene.hear(alive('x', { incarnation: (scene.member('x')?.incarnation ?? 0) + 1 }));
 }
 
-it('a member that refutes each suspicion in time never fails, and is not accused afterwards', () => {
-  fc.assert(
+it('a member that refutes each suspicion in time never fails, and is not accused afterwards', async () => {
+  await fc.assert(
     fc.property(rounds, (story) => {
       const scene = new Scene().meet('x', ...crowd(4));
       for (const { accusers, refutedAfterMs, pauseMs } of story) {
@@ -46,8 +46,8 @@ it('a member that refutes each suspicion in time never fails, and is not accused
   );
 });
 
-it('a silent member fails after the whole timeout of its latest suspicion, which more accusers shorten', () => {
-  fc.assert(
+it('a silent member fails after the whole timeout of its latest suspicion, which more accusers shorten', async () => {
+  await fc.assert(
     fc.property(rounds, ([last, ...earlier]) => {
       const scene = new Scene().meet('x', ...crowd(4));
       for (const { accusers, refutedAfterMs, pauseMs } of earlier) {
@@ -77,8 +77,8 @@ it('a silent member fails after the whole timeout of its latest suspicion, which
   );
 });
 
-it('a node that is cut off tells nobody that the other members have failed', () => {
-  fc.assert(
+it('a node that is cut off tells nobody that the other members have failed', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 6 }), fc.nat(), (size, seed) => {
       const scene = new Scene({}, seed).meet(...crowd(size));
       for (const name of crowd(size)) scene.host(name, 'silent');

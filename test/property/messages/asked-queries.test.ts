@@ -1,6 +1,6 @@
 /** A query reports each ack and response once, and ends as soon as all expected members have answered. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { nodeNameLengthMax } from '../../../src/core/bounds.ts';
 import type { Command } from '../../../src/core/input.ts';
@@ -44,7 +44,7 @@ const queries = fc.record({
   replies: fc.array(reply, { maxLength: 16, size: 'max' }),
 });
 
-it('a query ends when all have answered, on request or at its timeout, and tells who has answered', () => {
+it('a query ends when all have answered, on request or at its timeout, and tells who has answered', async () => {
   const property = fc.property(queries, ({ selection, kind, timeoutMs, isEnded, replies }) => {
     const [filters, expected] = selection;
     const scene = new Scene({ tags: tagsOf('web') }).meet('b', 'c', 'x');
@@ -103,5 +103,5 @@ it('a query ends when all have answered, on request or at its timeout, and tells
     const totals = { queryAcks: acks.length, queryResponses: responses.length, ...counts };
     expect(scene.engine.stats().measures).toMatchObject(totals);
   });
-  fc.assert(property, { numRuns: cases(1_500) });
+  await fc.assert(property, { numRuns: cases(1_500) });
 });

@@ -1,7 +1,7 @@
 /** Each user event reaches every member once and in time, whatever faults the network has meanwhile. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation } from '../../../src/testing/index.ts';
@@ -136,9 +136,9 @@ function queued(sim: Simulation): string | undefined {
   return undefined;
 }
 
-it('each recent event reaches every process once, with its Lamport time', () => {
+it('each recent event reaches every process once, with its Lamport time', async () => {
   let events = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(story, ({ seed, nodes, eventSlots, steps }: Story) => {
       const scene = begin(seed, nodes, eventSlots);
       for (const step of steps) play(scene, step);
@@ -164,10 +164,10 @@ const sequence = fc.record({
   reorderRate: fc.constantFrom(0, 0.4),
 });
 
-it('events arrive in order if their sender waits until each has spread', () => {
+it('events arrive in order if their sender waits until each has spread', async () => {
   let told = 0;
   let late = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(sequence, ({ seed, nodes, sender, events, ...network }) => {
       const { sim, deliveries } = begin(seed, nodes, 512);
       changeNetwork(sim, { kind: 'network', lossRate: 0, ...network });

@@ -1,6 +1,6 @@
 /** What may happen to a cluster whose nodes send user events, as a story that fast-check draws and prints. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { waits } from '../../support/runner/waits.ts';
 
 /** One thing that happens. Nodes are named by id; one that does not run (yet) leaves the step out. */

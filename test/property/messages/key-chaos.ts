@@ -1,6 +1,6 @@
 /** Key operations with no order in them, as a story: several at a time, from anywhere, in any network. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KeyOperation, KeyReport } from '../../../src/core/messaging/keyring.ts';
 import { KeyCluster, bytesOf, isSuccess, keyOf } from './key-cluster.ts';
 import type { Asked } from './key-cluster.ts';

@@ -1,7 +1,7 @@
 /** A key rotation that follows the manual loses no traffic, and no key operation reports a false success. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
@@ -58,8 +58,8 @@ const careful = fc
     return { ...rest, turns, [fc.toStringMethod]: print };
   });
 
-it('a key rotation loses no event and fails no live node, if each step waits for success', () => {
-  fc.assert(
+it('a key rotation loses no event and fails no live node, if each step waits for success', async () => {
+  await fc.assert(
     fc.property(careful, ({ seed, nodes, lossRate, turns }) => {
       const first = keyOf(0);
       const cluster = new KeyCluster({ seed, nodes, keys: [bytesOf(first)], trace: 'full' });
@@ -86,9 +86,9 @@ it('a key rotation loses no event and fails no live node, if each step waits for
   );
 });
 
-it('a key operation never reports success if a member refused or was silent, or a list was truncated', () => {
+it('a key operation never reports success if a member refused or was silent, or a list was truncated', async () => {
   const outcomes = { successes: 0, silent: 0, refused: 0, truncated: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(chaos, (story) => live(story, outcomes)),
     { numRuns: cases(80) },
   );
@@ -103,8 +103,8 @@ const wrongOrder = fc.record({
   bytes: fc.constantFrom(16 as const, 24 as const, 32 as const),
 });
 
-it('a node refuses to use a missing key or to remove the primary one, and changes nothing', () => {
-  fc.assert(
+it('a node refuses to use a missing key or to remove the primary one, and changes nothing', async () => {
+  await fc.assert(
     fc.property(wrongOrder, ({ seed, nodes, asker, relayFactor, bytes }) => {
       const [first, second] = [keyOf(0, bytes), keyOf(1, bytes)];
       const cluster = new KeyCluster({ seed, nodes, keys: [bytesOf(first), bytesOf(second)] });

@@ -1,6 +1,6 @@
 /** The events of a node that has met nobody reach its cluster once, in order, with times that the members accept. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { addressOf, alive, crowd, entryOf, stateOf } from '../../unit/core/scene-messages.ts';
@@ -8,7 +8,7 @@ import { Scene } from '../../unit/core/scene.ts';
 
 const payload = Uint8Array.of(1);
 
-it('events from before the first join are sent in order, with Lamport times that the cluster has not used', () => {
+it('events from before the first join are sent in order, with Lamport times that the cluster has not used', async () => {
   const starts = fc.record({
     count: fc.integer({ min: 1, max: 50 }),
     eventTime: fc.integer({ min: 1, max: 100_000 }),
@@ -34,5 +34,5 @@ it('events from before the first join are sent in order, with Lamport times that
     expect(times[0]).toBeGreaterThanOrEqual(eventTime);
     expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(names);
   });
-  fc.assert(property, { numRuns: cases(300) });
+  await fc.assert(property, { numRuns: cases(300) });
 });

@@ -1,6 +1,6 @@
 /** A node handles each query once, if the filters select it, and its answer goes to the node that has asked. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
@@ -26,7 +26,7 @@ const arrivals = fc.array(
   { minLength: 2, maxLength: 10 },
 );
 
-it('a node delivers, acks and forwards a recent query once, and ignores those from before its restart', () => {
+it('a node delivers, acks and forwards a recent query once, and ignores those from before its restart', async () => {
   const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (story, queryTime) => {
     const startClocks = { memberTime: 1, eventTime: 1, queryTime };
     const scene = new Scene({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
@@ -54,7 +54,7 @@ it('a node delivers, acks and forwards a recent query once, and ignores those fr
     }
     expect(scene.drops).toEqual(unknown > 0 ? { 'unknown-type': unknown } : {});
   });
-  fc.assert(property, { numRuns: cases(1_000) });
+  await fc.assert(property, { numRuns: cases(1_000) });
 });
 
 const steps = fc.array(
@@ -69,7 +69,7 @@ const steps = fc.array(
   { minLength: 6, maxLength: 20 },
 );
 
-it('a query can be answered once, until its deadline', () => {
+it('a query can be answered once, until its deadline', async () => {
   const property = fc.property(steps, (story) => {
     const scene = new Scene();
     const open: { time: number; until: number; hasAddress: boolean }[] = [];
@@ -96,7 +96,7 @@ it('a query can be answered once, until its deadline', () => {
       if (isSent) query.until = 0;
     }
   });
-  fc.assert(property, { numRuns: cases(1_500) });
+  await fc.assert(property, { numRuns: cases(1_500) });
 });
 
 const relayings = fc.record({
@@ -106,7 +106,7 @@ const relayings = fc.record({
   seed: fc.nat(),
 });
 
-it('relayFactor sends copies of an answer through that many live members, if the cluster has enough', () => {
+it('relayFactor sends copies of an answer through that many live members, if the cluster has enough', async () => {
   const property = fc.property(relayings, ({ relayFactor, others, isRoomy, seed }) => {
     const scene = new Scene(isRoomy ? {} : { queryResponseBytesMax: 60 }, seed);
     const names = crowd(others.length);
@@ -131,5 +131,5 @@ it('relayFactor sends copies of an answer through that many live members, if the
       expect(codec.decodeSerf(message)).toMatchObject({ value: { from: 'a', payload: answer } });
     }
   });
-  fc.assert(property, { numRuns: cases(1_500) });
+  await fc.assert(property, { numRuns: cases(1_500) });
 });

@@ -1,6 +1,6 @@
 /** An operator who changes the keys of a cluster by the book, while nodes come, go and are cut off. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KeyReport } from '../../../src/core/messaging/keyring.ts';
 import { Deliveries } from './deliveries.ts';
 import { bytesOf, isSuccess } from './key-cluster.ts';

@@ -1,6 +1,6 @@
 /** Whatever its labels contain, a reader of the text gets the same samples back. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { MetricValues } from '../../../src/diagnostics/metrics/metric.ts';
 import { textOf } from '../../../src/diagnostics/metrics/text-format.ts';
@@ -25,8 +25,8 @@ function sampleOf(line: string) {
   return { labels: [meant(a), meant(b)], value: Number(value.replace('Inf', 'Infinity')) };
 }
 
-it('metrics are read back unchanged, whatever their labels contain', () => {
-  fc.assert(
+it('metrics are read back unchanged, whatever their labels contain', async () => {
+  await fc.assert(
     fc.property(samples, fc.constantFrom('prometheus', 'openmetrics'), (given, format) => {
       const metric = { name: 'm', type: 'gauge', help: 'M', labels: ['a', 'b'] } as const;
       const values: MetricValues = { ...metric, samples: given };

@@ -1,6 +1,6 @@
 /** Any order and any repetition of the same messages ends in the same state, on all nodes. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness } from '../../unit/core/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
@@ -47,8 +47,8 @@ function seenBy(node: Harness): ReadonlyMap<string, End> {
   );
 }
 
-it('the same messages give the same members, in any order and with any repeats', () => {
-  fc.assert(
+it('the same messages give the same members, in any order and with any repeats', async () => {
+  await fc.assert(
     fc.property(histories, ({ told, heard }) => {
       for (const order of heard) {
         const node = new Harness();

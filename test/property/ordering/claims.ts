@@ -1,6 +1,6 @@
 /** What is known of a node and what is said of it, and which of the two stands in the order of SWIM. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
 import { alive } from '../../unit/core/harness.ts';
 

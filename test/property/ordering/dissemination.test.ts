@@ -1,6 +1,6 @@
 /** A node forwards exactly the messages that are news to it. So all members hear them, and gossip ends. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, alive } from '../../unit/core/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
@@ -9,8 +9,8 @@ import { claimOf, isStronger, pairs } from './claims.ts';
 /** Some rounds of gossip, and less than any suspicion takes. */
 const soonMs = 500;
 
-it('a node forwards a message about a member only if the message is news, so gossip ends', () => {
-  fc.assert(
+it('a node forwards a message about a member only if the message is news, so gossip ends', async () => {
+  await fc.assert(
     fc.property(pairs, (pair) => {
       const { known, knownAt, said, saidAt } = pair;
       // To pass on the same claim again is no fault while it is still news to others.

@@ -1,7 +1,7 @@
 /** After cuts, pauses and starts, a cache that follows the manual's recipe is fresh, but for the losses that it names. */
 
 import { compileFunction } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { missedEvents } from '../../../src/index.ts';
 import type { FolkmootNode } from '../../../src/index.ts';
@@ -77,7 +77,7 @@ async function play(cluster: TestCluster<Server>, step: Step, number: number): P
 
 it('the manual’s cache keeps a stale key only if its event shares an old Lamport time with another', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.nat(),
       fc.boolean(),
       fc.array(steps, { minLength: 2, maxLength: 7 }),

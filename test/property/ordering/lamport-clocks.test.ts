@@ -1,6 +1,6 @@
 /** Clocks never fall, and what a node says is later than all that it has heard (Lamport's clock condition). */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lamportJumpMax } from '../../../src/model/members/lamport.ts';
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
@@ -124,8 +124,8 @@ function take(node: Harness, step: Step): readonly [Harness, Partial<Record<Cloc
   }
 }
 
-it('Lamport clocks never fall, and a node’s next message is later than all that it has heard', () => {
-  fc.assert(
+it('Lamport clocks never fall, and a node’s next message is later than all that it has heard', async () => {
+  await fc.assert(
     fc.property(steps, (story) => {
       let node = inCluster(new Harness());
       for (const step of story) {

@@ -1,6 +1,6 @@
 /** Of two intents about a member the later one wins; an earlier or an equal one changes nothing. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { getInitialSnapshot, transition } from 'xstate';
 import { memberMachine } from '../../../src/machines/index.ts';
@@ -54,8 +54,8 @@ function isNews(heard: readonly Intent[], index: number): boolean {
   return (heard[index]?.time ?? 0) > Math.max(0, ...before);
 }
 
-it('if a member’s intents to join or leave conflict, the later Lamport time wins', () => {
-  fc.assert(
+it('if a member’s intents to join or leave conflict, the later Lamport time wins', async () => {
+  await fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();
       node.hear('w', alive('x'));
@@ -70,8 +70,8 @@ it('if a member’s intents to join or leave conflict, the later Lamport time wi
   );
 });
 
-it('the later intent also wins if both arrive before the member is known', () => {
-  fc.assert(
+it('the later intent also wins if both arrive before the member is known', async () => {
+  await fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();
       for (const [index, intent] of heard.entries()) {
@@ -85,12 +85,12 @@ it('the later intent also wins if both arrive before the member is known', () =>
   );
 });
 
-it('the later intent also wins if some arrive by push/pull', () => {
+it('the later intent also wins if some arrive by push/pull', async () => {
   // Of two at one time the first would win, and that need not be the same one on both nodes.
   const distinct = intents.map((drawn) => [
     ...new Map(drawn.map((each) => [each.time, each])).values(),
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(distinct, fc.nat(12), (said, first) => {
       const [node, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];
       for (const each of [node, other]) each.hear('w', alive('x'));
@@ -104,8 +104,8 @@ it('the later intent also wins if some arrive by push/pull', () => {
   );
 });
 
-it('the later intent also wins in the exported memberMachine', () => {
-  fc.assert(
+it('the later intent also wins in the exported memberMachine', async () => {
+  await fc.assert(
     fc.property(intents, (heard) => {
       const joined = { type: 'node-joined', intent: undefined, intentTime: 0 } as const;
       let [state] = transition(memberMachine, getInitialSnapshot(memberMachine), joined);
@@ -122,8 +122,8 @@ it('the later intent also wins in the exported memberMachine', () => {
   );
 });
 
-it('only a later leave intent turns a failed member into one that has left', () => {
-  fc.assert(
+it('only a later leave intent turns a failed member into one that has left', async () => {
+  await fc.assert(
     fc.property(intents, intents, (before, after) => {
       const node = new Harness();
       node.hear('w', alive('x'));

@@ -1,6 +1,6 @@
 /** A node reports each user event and each change once, whether it arrives by gossip, by push/pull or by both. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
@@ -75,8 +75,8 @@ class Cluster {
   }
 }
 
-it('gossip and push/pull together deliver each recent event exactly once', () => {
-  fc.assert(
+it('gossip and push/pull together deliver each recent event exactly once', async () => {
+  await fc.assert(
     fc.property(steps, (story) => {
       const cluster = new Cluster();
       for (const step of story) {
@@ -119,8 +119,8 @@ it('gossip and push/pull together deliver each recent event exactly once', () =>
   );
 });
 
-it('a repeated push/pull changes nothing', () => {
-  fc.assert(
+it('a repeated push/pull changes nothing', async () => {
+  await fc.assert(
     fc.property(lives, fc.array(fc.nat(), { maxLength: 20 }), ({ said }, order) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];
       for (const index of order) {

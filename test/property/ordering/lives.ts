@@ -1,6 +1,6 @@
 /** The lives of members, as everything that is ever said about them, and how they end. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { alive } from '../../unit/core/harness.ts';

@@ -1,6 +1,6 @@
 /** A merge only suspects a member that another node lists as failed, so that the member can refute. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
@@ -29,8 +29,8 @@ function newlyFailed(one: Harness, other: Harness): readonly string[] {
     .map(({ name }) => name);
 }
 
-it('a push/pull makes a member at most suspect, and never failed', () => {
-  fc.assert(
+it('a push/pull makes a member at most suspect, and never failed', async () => {
+  await fc.assert(
     fc.property(lives, some, some, (told, first, second) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];
       hear(one, told, first);

@@ -1,6 +1,6 @@
 /** A refutation beats the suspicion that it answers and all older ones, and no newer one. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
@@ -21,8 +21,8 @@ function outcomeOf(pair: Pair) {
 }
 
 describe('when a message contradicts the known state of a node', () => {
-  it('the later one in the order of SWIM wins, and the other changes nothing', () => {
-    fc.assert(
+  it('the later one in the order of SWIM wins, and the other changes nothing', async () => {
+    await fc.assert(
       fc.property(pairs, (pair) => {
         const node = new Harness();
         node.hear('w', alive('x', pair.knownAt));
@@ -36,8 +36,8 @@ describe('when a message contradicts the known state of a node', () => {
     );
   });
 
-  it('the exported nodeMachine makes the same decision', () => {
-    fc.assert(
+  it('the exported nodeMachine makes the same decision', async () => {
+    await fc.assert(
       fc.property(pairs, (pair) => {
         const state = nodeMachine.resolveState({
           value: stateOf[pair.known],
@@ -91,8 +91,8 @@ function isAnswered(said: Accusation, own: Member | undefined): boolean {
 describe('a running node, whatever it is accused of,', () => {
   const self = { name: 'x', advertise: addressOf('x') };
 
-  it('is alive again for all who hear its refutation', () => {
-    fc.assert(
+  it('is alive again for all who hear its refutation', async () => {
+    await fc.assert(
       fc.property(fc.array(accusation, { maxLength: 8 }), fc.nat(8), (accusations, first) => {
         const [accused, other] = [new Harness(self), new Harness()];
         merge(other, accused);
@@ -111,8 +111,8 @@ describe('a running node, whatever it is accused of,', () => {
     );
   });
 
-  it('refutes after a restart too, with or without its earlier state', () => {
-    fc.assert(
+  it('refutes after a restart too, with or without its earlier state', async () => {
+    await fc.assert(
       fc.property(
         fc.array(accusation, { maxLength: 8 }),
         fc.boolean(),

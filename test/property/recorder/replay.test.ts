@@ -1,7 +1,7 @@
 /** Whatever happens to a cluster, the recording of each node replays to what that node knew. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Causes } from '../../../src/journal/causes.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
@@ -50,8 +50,8 @@ const scenarios = fc.record({
 });
 
 describe('a recording', () => {
-  it('replays to the same facts, outputs and members, for every process', () => {
-    fc.assert(
+  it('replays to the same facts, outputs and members, for every process', async () => {
+    await fc.assert(
       fc.property(scenarios, ({ seed, operations: script }) => {
         const cluster = recordedCluster({ seed, nodes: 4, trace: 'off' });
         play(cluster, script);
@@ -68,8 +68,8 @@ describe('a recording', () => {
     );
   });
 
-  it('replays to the same last facts and members, even if its beginning was dropped', () => {
-    fc.assert(
+  it('replays to the same last facts and members, even if its beginning was dropped', async () => {
+    await fc.assert(
       fc.property(
         scenarios,
         fc.integer({ min: 1, max: 300 }),

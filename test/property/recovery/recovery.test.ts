@@ -1,7 +1,7 @@
 /** After any drawn faults have ended, the servers that can find each other become one cluster. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -16,14 +16,14 @@ const isQuick = ({ nodes, steps, past }: Story): boolean =>
 
 async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
   const seen = { pasts: 0, events: 0, firewalls: 0, slowestMs: 0 };
-  const property = fc.asyncProperty(drawn, async (story) => {
+  const property = fc.property(drawn, async (story) => {
     const { events, hadFirewall, tookMs } = await tellStory(story);
     seen.pasts += Number(story.past !== undefined);
     seen.events += events;
     seen.firewalls += Number(hadFirewall);
     seen.slowestMs = Math.max(seen.slowestMs, tookMs);
   });
-  await fc.assert(property, { numRuns: cases(numRuns), unbiased: true });
+  await fc.assert(property, { numRuns: cases(numRuns), plugins: [fc.unbiased()] });
   expectOverall(() => expect(Math.min(...Object.values(seen))).toBeGreaterThan(0));
 }
 

@@ -3,7 +3,7 @@
  * states that a mix of all kinds misses (Groce and others, "Swarm Testing", ISSTA 2012).
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { waits } from '../../support/runner/waits.ts';
 

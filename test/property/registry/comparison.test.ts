@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { compareInstances } from '../../../src/registry/comparison.ts';
@@ -24,17 +24,17 @@ const instances = fc.uniqueArray(instance, {
 });
 
 describe('the comparison of two registries', () => {
-  it('finds no difference between a registry and itself, in any order', () => {
-    fc.assert(
+  it('finds no difference between a registry and itself, in any order', async () => {
+    await fc.assert(
       fc.property(instances, (all) => {
         expect(compareInstances(all, all.toReversed())).toEqual([]);
       }),
     );
   });
 
-  it('finds the same differences from either side', () => {
+  it('finds the same differences from either side', async () => {
     const opposite = { missing: 'extra', extra: 'missing', differs: 'differs' };
-    fc.assert(
+    await fc.assert(
       fc.property(instances, instances, (a, b) => {
         const there = compareInstances(a, b);
         const back = compareInstances(b, a).map(({ kind, fields, ...place }) => ({

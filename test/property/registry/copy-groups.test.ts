@@ -1,6 +1,6 @@
 /** Whatever the other servers publish, a copy forgets only disks whose writes others have, and keeps no empty one. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
@@ -28,7 +28,7 @@ const other = fc
 
 it('a copy forgets a disk only if that has left, is empty or is replaced', async () => {
   const others = fc.array(other, { minLength: names.length, maxLength: names.length });
-  const property = fc.asyncProperty(others, fc.boolean(), async (all, isStopping) => {
+  const property = fc.property(others, fc.boolean(), async (all, isStopping) => {
     let note = '';
     const own = { stored: [], saveNote: (text: string) => (note = text) };
     const see = all.flatMap(({ words }, at) => (words ? `${names[at]} ${words}` : [])).join(', ');

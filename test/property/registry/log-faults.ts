@@ -1,6 +1,6 @@
 /** Draws what happens to the servers of the partitioned log, and to their disks. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
 import { schedules } from '../../../src/testing/fast-check.ts';

@@ -1,7 +1,7 @@
 /** The logs of the examples lose and repeat no confirmed record while their connections break. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 
 import { schedules } from '../../../src/testing/fast-check.ts';
@@ -55,7 +55,7 @@ it.each(mixes)(
     using _log = vi.spyOn(console, 'log').mockReturnValue();
     using _error = vi.spyOn(console, 'error').mockReturnValue();
     const drawn = schedules({ nodes: ['writer', ...logs], waitSecondsMax: 4, ...mix });
-    await fc.assert(fc.asyncProperty(drawn, checkReplicatedLog), { numRuns: cases(50) });
+    await fc.assert(fc.property(drawn, checkReplicatedLog), { numRuns: cases(50) });
   },
 );
 
@@ -63,7 +63,7 @@ it.each(mixes)(
   'the partitioned log has each confirmed record on three disks, after $kinds',
   async (mix) => {
     const drawn = schedules({ nodes: 4, waitSecondsMax: 4, ...mix });
-    const property = fc.asyncProperty(drawn, async (schedule) => {
+    const property = fc.property(drawn, async (schedule) => {
       expect(await tellLogStory(schedule, { count: 3 })).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: cases(50) });

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import type { FolkmootNode } from '../../../src/index.ts';
@@ -172,7 +172,7 @@ function summaryOf({
 
 it('overlapping calls of a registry end as the same calls would one after the other', async () => {
   await fc.assert(
-    fc.asyncProperty(anyStory, async (story) => {
+    fc.property(anyStory, async (story) => {
       const targets: number[] = [];
       expect(await play(story, targets, true)).toEqual(await play(story, targets, false));
     }),

@@ -1,6 +1,6 @@
 /** With three copies or more on disks, a read has every confirmed record or fails, and a majority of the disks serves. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -45,7 +45,7 @@ async function assertNone(
   examples: readonly QuorumStory[],
 ): Promise<Outcome['counts']> {
   const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 };
-  const property = fc.asyncProperty<[QuorumStory]>(stories[faults], async (story) => {
+  const property = fc.property<[QuorumStory]>(stories[faults], async (story) => {
     const outcome = await playQuorumStory(story);
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];
@@ -70,7 +70,7 @@ describe('under crashes, power losses, cuts, new names, planned restarts, and ad
 
 it('a quorum has most of the group, even if all other holders that the sender has asked answer', async () => {
   const held = (names: readonly string[]) => names.map((name) => `${name} held`).join(', ');
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.subarray(['a', 'b', 'c', 'd'], { minLength: 2 }),
     fc.nat(2),
     fc.subarray(['x', 'y', 'z']),

@@ -1,7 +1,7 @@
 /** The partitioned log loses no confirmed record: longer schedules, and all 64 partitions of the example. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
@@ -14,7 +14,7 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
     { what: 'with the settings of the example', options: {}, faultsMax: 2, numRuns: 1 },
     { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
-    const property = fc.asyncProperty(logStories(faultsMax), async (story) => {
+    const property = fc.property(logStories(faultsMax), async (story) => {
       expect(await tellLogStory(story, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: cases(numRuns) });

@@ -3,7 +3,7 @@
  * owners.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
@@ -29,7 +29,7 @@ async function assertStories(numRuns: number): Promise<void> {
   // The back-off of the calls has jitter.
   Math.random = () => 0.5;
   let [releases, wipes] = [0, 0];
-  const property = fc.asyncProperty(stories, async (story) => {
+  const property = fc.property(stories, async (story) => {
     const stage = new Stage(story);
     await stage.play();
     expect(stage.counts.confirmed).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /** What the orders promise: nothing lost, fair shares, and keys that stay where they are. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { seededRandom } from '../../../src/utils/random.ts';
@@ -70,8 +70,8 @@ it('the strategy `random` gives every order equally often', () => {
 });
 
 describe('every strategy', () => {
-  it('returns each instance once, and does not change its input', () => {
-    fc.assert(
+  it('returns each instance once, and does not change its input', async () => {
+    await fc.assert(
       fc.property(
         instances,
         fc.constantFrom(...strategies),
@@ -139,8 +139,8 @@ describe('the strategies `random` and `round-robin`', () => {
 });
 
 describe('the strategy `rendezvous`', () => {
-  it('keeps the order of the other instances when one is added or removed', () => {
-    fc.assert(
+  it('keeps the order of the other instances when one is added or removed', async () => {
+    await fc.assert(
       fc.property(instances, fc.string(), fc.nat(), (list, key, drop) => {
         const order = byRendezvous(list, key);
         const gone = list[drop % Math.max(1, list.length)];

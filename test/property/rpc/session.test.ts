@@ -1,7 +1,7 @@
 /** Whatever bytes come, in whatever pieces: the RPC server answers the same, and survives. */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
@@ -80,7 +80,7 @@ async function saidTo(pieces: readonly Uint8Array[], authKey: string): Promise<S
 describe('the RPC server', () => {
   it('answers the same however a client’s bytes are split', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(request, { maxLength: 8 }),
         fc.array(fc.nat(), { maxLength: 20 }),
         fc.constantFrom('', 'sekret'),
@@ -105,23 +105,19 @@ describe('the RPC server', () => {
 
   it('never throws on junk, deep nesting or huge announced sizes', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(hostile, { maxLength: 6 }),
-        fc.boolean(),
-        async (pieces, isShaken) => {
-          const { said } = await saidTo(isShaken ? [handshake, ...pieces] : pieces, '');
-          // What comes later takes nothing back.
-          expect(said.startsWith(isShaken ? toHex(welcome) : '')).toBe(true);
-        },
-      ),
+      fc.property(fc.array(hostile, { maxLength: 6 }), fc.boolean(), async (pieces, isShaken) => {
+        const { said } = await saidTo(isShaken ? [handshake, ...pieces] : pieces, '');
+        // What comes later takes nothing back.
+        expect(said.startsWith(isShaken ? toHex(welcome) : '')).toBe(true);
+      }),
       { numRuns: cases(1_000) },
     );
   });
 });
 
 describe('the reader of RPC messages', () => {
-  it('buffers at most twice its limit and one chunk, for any input', () => {
-    fc.assert(
+  it('buffers at most twice its limit and one chunk, for any input', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(hostile, fc.constant(new Uint8Array(65_536).fill(0xc0)))),
         (pieces) => {

@@ -1,6 +1,6 @@
 /** Random histories of a snapshot file, and what they mean, told without the code under test. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
 import type { PlainState } from '../../unit/snapshot/world.ts';
 

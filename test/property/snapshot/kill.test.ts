@@ -4,9 +4,10 @@
  */
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/members/fact.ts';
+import { draw } from '../../support/runner/draws.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
 import { SnapshotWriter } from '../../../src/snapshot/snapshot-writer.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
@@ -84,7 +85,7 @@ describe('a node that is killed', () => {
   it('leaves a snapshot of a state that it really had, and its next run continues from it', async () => {
     const phases = fc.double({ min: 0, max: 1, noNaN: true });
     await fc.assert(
-      fc.asyncProperty(lives, phases, async (life, phase) => {
+      fc.property(lives, phases, async (life, phase) => {
         const stride = (await costOf(life)) / 60;
         for (let kill = 0; kill < 60; kill += 1) {
           await killedAt(life, Math.ceil((kill + phase) * stride));
@@ -93,7 +94,7 @@ describe('a node that is killed', () => {
       { numRuns: cases(25) },
     );
     // The drawn histories must be long enough to cause compactions.
-    const many = fc.sample(lives, { numRuns: 25 });
+    const many = await draw(lives, { numRuns: 25 });
     let compactions = 0;
     for (const life of many)
       compactions += (await run(life, Infinity)).world.file.stats.compactions;
@@ -136,7 +137,7 @@ describe('after a disk has failed for a while', () => {
 
   it('the snapshot catches up with all that the node knows', async () => {
     await fc.assert(
-      fc.asyncProperty(lives, troubles, async (life, all) => {
+      fc.property(lives, troubles, async (life, all) => {
         const world = await openWorld(new MemoryDisk(), optionsOf(life));
         const moments: Members[] = [{}];
         for (const [index, action] of life.actions.entries()) {
@@ -167,9 +168,9 @@ describe('after a disk has failed for a while', () => {
 });
 
 describe('the snapshot writer', () => {
-  it('keeps the members that are alive or leaving, whenever it compacts the file', () => {
+  it('keeps the members that are alive or leaving, whenever it compacts the file', async () => {
     const compactAt = fc.array(fc.nat({ max: 60 }), { maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(histories, compactAt, fc.boolean(), (history, cuts, comesToNothing) => {
         const walk = new Walk();
         const writer = new SnapshotWriter(

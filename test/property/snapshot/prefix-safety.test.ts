@@ -3,7 +3,7 @@
  * continued.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatLine } from '../../../src/snapshot/snapshot-line.ts';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
@@ -27,8 +27,8 @@ const histories = fc.array(records, { maxLength: 40, size: 'max' });
 const shortHistories = fc.array(records, { maxLength: 12, size: 'max' }).map(asWritten);
 
 describe('a snapshot file that is cut off at any byte', () => {
-  it('gives the state of its complete lines, and at most that of its unfinished last line too', () => {
-    fc.assert(
+  it('gives the state of its complete lines, and at most that of its unfinished last line too', async () => {
+    await fc.assert(
       fc.property(histories.map(asWritten), fc.boolean(), (history, rejoinAfterLeave) => {
         const states = statesOf(history, rejoinAfterLeave);
         const ends = endsOf(history);
@@ -51,7 +51,7 @@ describe('a snapshot file that is cut off at any byte', () => {
 
   it('is continued from exactly the state that was read', async () => {
     await fc.assert(
-      fc.asyncProperty(shortHistories, async (history) => {
+      fc.property(shortHistories, async (history) => {
         const file = fileOf(history);
         for (let length = 0; length <= file.length; length += 1) {
           const disk = new MemoryDisk();
@@ -73,8 +73,8 @@ describe('a snapshot file that is cut off at any byte', () => {
 });
 
 describe('a snapshot file', () => {
-  it('gives the same state in whatever chunks it is read', () => {
-    fc.assert(
+  it('gives the same state in whatever chunks it is read', async () => {
+    await fc.assert(
       fc.property(histories, fc.array(fc.integer({ min: 1, max: 50 })), (history, sizes) => {
         const file = fileOf(history);
         const replay = new SnapshotReplay(replayOptions);
@@ -91,7 +91,7 @@ describe('a snapshot file', () => {
     );
   });
 
-  it('is read without a crash whatever it contains, and yields only members that a line names', () => {
+  it('is read without a crash whatever it contains, and yields only members that a line names', async () => {
     const bytes = fc.uint8Array({ maxLength: 200 });
     const prefixes = fc.constantFrom(
       'alive: ',
@@ -104,7 +104,7 @@ describe('a snapshot file', () => {
       '#',
     );
     const parts = fc.array(fc.oneof(bytes, prefixes.map(text.encode)), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, (all) => {
         const file = Buffer.concat(all);
         const { nodes, wholeBytes, tornBytes } = replaySnapshot(file, replayOptions);
@@ -118,8 +118,8 @@ describe('a snapshot file', () => {
     );
   });
 
-  it('cannot get a forged line through the name of a member', () => {
-    fc.assert(
+  it('cannot get a forged line through the name of a member', async () => {
+    await fc.assert(
       fc.property(forgedNames, (name) => {
         const address = { ip: '127.0.0.1', port: 1 };
         expect(formatLine({ kind: 'alive', name, address })).toBeUndefined();

@@ -1,6 +1,6 @@
 /** A burst is emitted when it pauses, has lasted for a period or fills the buffer, with the latest events of each name. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { expect, it } from 'vitest';
 import { coalesceEvents } from '../../../src/streams/coalesce.ts';
@@ -27,7 +27,7 @@ function latestOf(burst: readonly Numbered[]): Numbered[] {
   );
 }
 
-it('coalesceEvents emits the latest events of each name in a burst, on time and in order', () => {
+it('coalesceEvents emits the latest events of each name in a burst, on time and in order', async () => {
   const endings = fc.constantFrom('goes on', 'completes', 'fails', 'unsubscribes');
   const property = fc.property(arrivals, endings, (story, ending) => {
     const scheduler = new VirtualTimeScheduler();
@@ -78,5 +78,5 @@ it('coalesceEvents emits the latest events of each name in a burst, on time and 
     // No timer outlives the subscription.
     expect([scheduler.now(), source.observed]).toEqual([now, false]);
   });
-  fc.assert(property, { numRuns: cases(2_000) });
+  await fc.assert(property, { numRuns: cases(2_000) });
 });

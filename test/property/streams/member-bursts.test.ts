@@ -1,6 +1,6 @@
 /** `coalesceMembers` reports the net effect of each burst, also to a subscriber that has come late. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualTimeScheduler } from 'rxjs';
 import { expect, it } from 'vitest';
 import { sameAddress } from '../../../src/model/addresses/address.ts';
@@ -28,7 +28,7 @@ function netEffect(changes: readonly Change[], kinds: readonly string[], told: s
   return told === undefined ? ['member-join'] : [];
 }
 
-it('coalesceMembers reports the net effect of a burst, with at most one event of each kind', () => {
+it('coalesceMembers reports the net effect of a burst, with at most one event of each kind', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 6, maxLength: 6 });
   const property = fc.property(actions, fc.nat(6), lengths, (story, missed, bursts) => {
     const changes = changesOf(story);
@@ -70,5 +70,5 @@ it('coalesceMembers reports the net effect of a burst, with at most one event of
       }
     }
   });
-  fc.assert(property, { numRuns: cases(3_000) });
+  await fc.assert(property, { numRuns: cases(3_000) });
 });

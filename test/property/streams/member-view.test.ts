@@ -1,7 +1,7 @@
 /** The streams of a view report exactly the changes of its member list, in the same order to every subscriber. */
 
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { merge } from 'rxjs';
 import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
@@ -28,7 +28,7 @@ function eventsOf({ before, after }: Change): object[] {
   ];
 }
 
-it('each change of a member is one event on member$ or suspicion$, with its time and cause', () => {
+it('each change of a member is one event on member$ or suspicion$, with its time and cause', async () => {
   const property = fc.property(actions, (story) => {
     const view = new MemberView();
     const [events, statuses, causes]: [unknown[], unknown[], unknown[]] = [[], [], []];
@@ -57,10 +57,10 @@ it('each change of a member is one event on member$ or suspicion$, with its time
       expect(after?.nodeStateSince).toBe(after && since);
     }
   });
-  fc.assert(property, { numRuns: cases(600) });
+  await fc.assert(property, { numRuns: cases(600) });
 });
 
-it('members$ emits once for each batch that changes the list, and all streams complete at the end', () => {
+it('members$ emits once for each batch that changes the list, and all streams complete at the end', async () => {
   const property = fc.property(actions, fc.boolean(), (story, isByCheckpoint) => {
     const [view, source] = [new MemberView(), new MemberView()];
     const lists: (readonly Member[])[] = [];
@@ -92,10 +92,10 @@ it('members$ emits once for each batch that changes the list, and all streams co
     view.close();
     expect(completed).toBe(5);
   });
-  fc.assert(property, { numRuns: cases(400) });
+  await fc.assert(property, { numRuns: cases(400) });
 });
 
-it('a subscriber that causes changes in its callback alters neither the events nor their order', () => {
+it('a subscriber that causes changes in its callback alters neither the events nor their order', async () => {
   const property = fc.property(actions, fc.constantFrom('member$', 'members$'), (story, stream) => {
     const batches = changesOf(story).map(({ facts }) => facts);
     const [plain, view] = [new MemberView(), new MemberView()];
@@ -118,10 +118,10 @@ it('a subscriber that causes changes in its callback alters neither the events n
     expect(seen).toEqual(expected);
     expect(list).toEqual([...plain.members.values()]);
   });
-  fc.assert(property, { numRuns: cases(400) });
+  await fc.assert(property, { numRuns: cases(400) });
 });
 
-it('node.members reads like a Map, and members, events and facts are readable in JSON', () => {
+it('node.members reads like a Map, and members, events and facts are readable in JSON', async () => {
   const property = fc.property(actions, (story) => {
     const journal = new Journal();
     const view = new MemberView({ journal });
@@ -150,10 +150,10 @@ it('node.members reads like a Map, and members, events and facts are readable in
       expect(JSON.parse(JSON.stringify(members))).toMatchObject({ [name]: shown });
     }
   });
-  fc.assert(property, { numRuns: cases(200) });
+  await fc.assert(property, { numRuns: cases(200) });
 });
 
-it('a member list that has fallen behind equals the engine’s again after a checkpoint', () => {
+it('a member list that has fallen behind equals the engine’s again after a checkpoint', async () => {
   const property = fc.property(actions, actions, (heard, other) => {
     const [view, source] = [new MemberView(), new MemberView()];
     for (const { facts } of changesOf(heard)) view.apply(facts);
@@ -167,5 +167,5 @@ it('a member list that has fallen behind equals the engine’s again after a che
     );
     expect([...causes]).toEqual(['checkpoint']);
   });
-  fc.assert(property, { numRuns: cases(800) });
+  await fc.assert(property, { numRuns: cases(800) });
 });

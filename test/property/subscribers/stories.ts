@@ -1,6 +1,6 @@
 /** Stories in which two members restart, move and change, while programs subscribe in every way. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { waits } from '../../support/runner/waits.ts';
 

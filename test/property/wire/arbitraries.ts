@@ -1,6 +1,6 @@
 /** Everything that can travel, as fast-check generates it. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
 import type {

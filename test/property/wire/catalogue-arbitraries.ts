@@ -1,6 +1,6 @@
 /** Messages of the catalogue and service records, as fast-check generates them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type {
   CatalogueMessage,

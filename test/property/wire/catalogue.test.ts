@@ -1,9 +1,10 @@
 // @module-tag long
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import type { CatalogueMessage } from '../../../src/model/messages/catalogue-message.ts';
+import { draw } from '../../support/runner/draws.ts';
 import { seededRandom } from '../../../src/utils/random.ts';
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { codec } from '../../../src/wire/codec.ts';
@@ -68,8 +69,8 @@ function readMutations(seeds: readonly Uint8Array[], read: (bytes: Uint8Array) =
 }
 
 describe('the messages that replicate services', () => {
-  it('decode to the encoded value, and have the predicted length', () => {
-    fc.assert(
+  it('decode to the encoded value, and have the predicted length', async () => {
+    await fc.assert(
       fc.property(catalogueMessage, (message) => {
         const bytes = codec.encodeSerf(message);
         expect(codec.decodeSerf(bytes)).toEqual({ ok: true, value: message });
@@ -88,9 +89,8 @@ describe('the messages that replicate services', () => {
     expect(read).toEqual({ ok: true, value: { kind: 'catalogue-deltas', deltas: [delta] } });
   });
 
-  it('cause no exception when they are damaged, and any decoded value can be encoded again', () => {
-    const seeds = fc
-      .sample(catalogueMessage, { numRuns: 200 })
+  it('cause no exception when they are damaged, and any decoded value can be encoded again', async () => {
+    const seeds = (await draw(catalogueMessage, { numRuns: 200 }))
       .map((message) => codec.encodeSerf(message))
       .filter((bytes) => bytes.length < 2000);
     const wereRead = readMutations(seeds, (bytes) => {
@@ -102,8 +102,8 @@ describe('the messages that replicate services', () => {
     expect(wereRead).toBeGreaterThan(mutations / 100);
   });
 
-  it('keep service records unchanged in a round trip', () => {
-    fc.assert(
+  it('keep service records unchanged in a round trip', async () => {
+    await fc.assert(
       fc.property(serviceRecord, (record) => {
         expect(decodeServiceRecord(record.id, encodeServiceRecord(record))).toEqual(record);
       }),
@@ -111,8 +111,8 @@ describe('the messages that replicate services', () => {
     );
   });
 
-  it('keep the outputs of checks unchanged in a round trip', () => {
-    fc.assert(
+  it('keep the outputs of checks unchanged in a round trip', async () => {
+    await fc.assert(
       fc.property(fc.array(checkOutput, { maxLength: 10 }), (outputs) => {
         expect(decodeCheckOutputs(encodeCheckOutputs(outputs))).toEqual({ outputs });
       }),
@@ -120,23 +120,22 @@ describe('the messages that replicate services', () => {
     );
   });
 
-  it('cause no exception with damaged records or outputs, and any decoded record can be encoded again', () => {
-    const records = fc.sample(serviceRecord, { numRuns: 200 }).map(encodeServiceRecord);
+  it('cause no exception with damaged records or outputs, and any decoded record can be encoded again', async () => {
+    const records = (await draw(serviceRecord, { numRuns: 200 })).map(encodeServiceRecord);
     const recordsRead = readMutations(records, (bytes) => {
       const record = decodeServiceRecord('a', bytes);
       if (record !== undefined && bytes.length < 2000) encodeServiceRecord(record);
       return record !== undefined;
     });
     expect(recordsRead).toBeGreaterThan(mutations / 100);
-    const outputs = fc
-      .sample(fc.array(checkOutput, { maxLength: 4 }), { numRuns: 200 })
-      .map((some) =>
+    const outputs = (await draw(fc.array(checkOutput, { maxLength: 4 }), { numRuns: 200 })).map(
+      (some) =>
         encodeCheckOutputs(some, {
           status: 'critical',
           changes: some.map(({ status }) => [{ status, ageMs: 70_000 }]),
           ageMs: 5,
         }),
-      );
+    );
     const outputsRead = readMutations(outputs, (bytes) => decodeCheckOutputs(bytes) !== undefined);
     expect(outputsRead).toBeGreaterThan(mutations / 100);
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
@@ -23,8 +23,8 @@ const encryptionVersion = fc.constantFrom(0 as const, 1 as const);
 const dialect = fc.constantFrom('old' as const, 'new' as const);
 
 describe('decoding gives back what was encoded', () => {
-  it('for every packet message, in the old and the new msgpack format', () => {
-    fc.assert(
+  it('for every packet message, in the old and the new msgpack format', async () => {
+    await fc.assert(
       fc.property(packetMessage, dialect, (message, asked) => {
         const opened = openPacket(encodeMessage(message, asked), plain);
         expect(opened).toMatchObject({ messages: [message], drops: [] });
@@ -33,8 +33,8 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for every stream message, in the old and the new msgpack format', () => {
-    fc.assert(
+  it('for every stream message, in the old and the new msgpack format', async () => {
+    await fc.assert(
       fc.property(streamMessage, dialect, (message, asked) => {
         const reader = new StreamReader({ security: plain, isDialer: true });
         expect(reader.push(encodeStreamMessage(message, asked))).toEqual({
@@ -46,8 +46,8 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for every Serf message, in the old and the new msgpack format', () => {
-    fc.assert(
+  it('for every Serf message, in the old and the new msgpack format', async () => {
+    await fc.assert(
       fc.property(serfMessage, dialect, (message, asked) => {
         const read = codec.decodeSerf(encodeSerfMessage(message, asked));
         expect(read).toEqual({ ok: true, value: message });
@@ -56,9 +56,9 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for tags, and for text of any bytes', () => {
+  it('for tags, and for text of any bytes', async () => {
     const tags = fc.array(fc.tuple(text, text), { maxLength: 20 }).map((pairs) => new Map(pairs));
-    fc.assert(
+    await fc.assert(
       fc.property(tags, bytes, (map, any) => {
         expect(codec.readMeta(codec.encodeTags(map)).tags).toEqual(map);
         expect(codec.encodeText(codec.decodeText(any))).toEqual(any);
@@ -69,14 +69,14 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for packets with any security settings, compressed or not, with a checksum or not', () => {
+  it('for packets with any security settings, compressed or not, with a checksum or not', async () => {
     const parts = fc.array(packetMessage, { minLength: 1, maxLength: 12 });
     const options = fc.record({
       compression: fc.boolean(),
       checksum: fc.boolean(),
       encryptionVersion,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(parts, securities, options, (messages, { sender, receiver }, asked) => {
         const compound = codec.compound(messages.map((message) => codec.encode(message)));
         const packet = sealPacket(compound, { ...asked, security: sender });
@@ -86,14 +86,14 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for streams with any security settings, split anywhere, in both directions', () => {
+  it('for streams with any security settings, split anywhere, in both directions', async () => {
     const cuts = fc.array(fc.nat({ max: 200 }), { minLength: 1, maxLength: 30 });
     const options = fc.record({
       compression: fc.boolean(),
       isDialer: fc.boolean(),
       encryptionVersion,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(streamMessage, securities, options, cuts, (message, security, asked, sizes) => {
         const { sender, receiver } = security;
         const stream = sealStream(message, { ...asked, security: sender });
@@ -112,7 +112,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for LZW compression of any data', () => {
+  it('for LZW compression of any data', async () => {
     const noise = fc.uint8Array({ maxLength: 700 });
     const repeated = fc
       .tuple(
@@ -122,7 +122,7 @@ describe('decoding gives back what was encoded', () => {
       .map(([words, order]) =>
         Uint8Array.from(order.flatMap((index) => [...(words[index % words.length] ?? [])])),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(noise, repeated), (input) => {
         const packed = encodeLzw(input, 1 << 20) ?? new Uint8Array(0);
         const range = { start: 0, end: packed.length, bytesMax: input.length };
@@ -132,9 +132,9 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('but a stream whose envelope was tampered with gives no message', () => {
+  it('but a stream whose envelope was tampered with gives no message', async () => {
     const flip = fc.nat({ max: 10_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         bytes,
         flip,

@@ -6,7 +6,7 @@ import { runProgram } from '../../../src/agent/program.ts';
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import { noHost } from '../../unit/agent/commands/cli.ts';
 
-// Node.js 24 blocks while it loads modules. In the middle of a test, that can outlast the short lease of a registry.
+// Node.js blocks while it loads modules. In the middle of a test, that can outlast the short lease of a registry.
 await Promise.all([
   loadSubcommands(),
   import('../../../src/backends/mirror/open-side.ts'),

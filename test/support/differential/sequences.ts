@@ -3,7 +3,7 @@
  * sequence, so that many can run in one cluster at once; `PROBED` for the address of a server that checks can ask.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
 import { agentNames } from './agents.ts';

@@ -126,7 +126,7 @@ export class ControlPlane implements AsyncDisposable {
 
   #startApiServer(): Child {
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    const key = this.#write('key', String(privateKey.export({ type: 'sec1', format: 'pem' })));
+    const key = this.#write('key', privateKey.export({ type: 'sec1', format: 'pem' }));
     return this.#run(
       'kube-apiserver',
       flags({

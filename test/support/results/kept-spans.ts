@@ -4,11 +4,11 @@ import { context, trace } from '@opentelemetry/api';
 import type { Tracer } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import {
-  BasicTracerProvider,
+  TracerProvider,
   InMemorySpanExporter,
   SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-base';
-import type { ReadableSpan } from '@opentelemetry/sdk-trace-base';
+} from '@opentelemetry/sdk-trace';
+import type { ReadableSpan } from '@opentelemetry/sdk-trace';
 
 export class KeptSpans implements Disposable {
   readonly tracer: Tracer;
@@ -16,8 +16,8 @@ export class KeptSpans implements Disposable {
 
   constructor() {
     context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
-    const spanProcessors = [new SimpleSpanProcessor(this.#exporter)];
-    this.tracer = new BasicTracerProvider({ spanProcessors }).getTracer('test');
+    const spanProcessors = [new SimpleSpanProcessor({ exporter: this.#exporter })];
+    this.tracer = new TracerProvider({ spanProcessors }).getTracer('test');
   }
 
   /** Those that have ended. */

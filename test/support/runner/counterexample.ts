@@ -1,7 +1,7 @@
 /** What a property that fails prints, and how its smallest counterexample is tried again. */
 
 import { relative } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { RunDetails } from 'fast-check';
 import { TestRunner, expect } from 'vitest';
 
@@ -28,20 +28,20 @@ const path = pathAskedFor();
 /** How every property is checked. */
 export const settings = {
   seed: seedOr(seedDefault),
-  reporter: report,
   ...(path === undefined ? {} : { path, endOnFailure: true }),
 };
 
+fc.installGlobalPlugin(() => ({ onAllRunsComplete: report }));
 // Behind a path fast-check would go on with the cases that follow.
 if (path !== undefined) fc.installGlobalPlugin(onlyFirstCase);
 
 function onlyFirstCase(): fc.PluginInstance<unknown> {
   let isFirst = true;
   return {
-    decorateRun: (run) => (value) => {
+    decorateRun: (run) => (value, context) => {
       if (!isFirst) return new fc.PreconditionFailure(true);
       isFirst = false;
-      return run(value);
+      return run(value, context);
     },
   };
 }
@@ -62,8 +62,8 @@ function report(run: RunDetails<unknown>): void {
   countCases(run);
   if (!run.failed) return;
   const { counterexample, counterexamplePath, errorInstance, numRuns, numShrinks, seed } = run;
-  // Too many cases were left out, or it was interrupted: there is nothing to replay.
-  if (counterexamplePath === null) throw new Error(fc.defaultReportMessage(run));
+  // Too many cases were left out, or it was interrupted: there is nothing to replay, and fast-check reports it.
+  if (counterexamplePath === null) return;
   const shown = (counterexample as readonly unknown[]).map((value) => fc.stringify(value));
   const lines = [
     `the property does not hold (seed ${seed}, case ${numRuns}, made smaller ${numShrinks} times)`,

@@ -1,6 +1,6 @@
 /** The waits and durations of drawn stories. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** As many waits of 1 to 10 ms as of 100 to 1,000 ms. */
 const belowSecond = fc.nat(29).map((tenths) => Math.round(10 ** (tenths / 10)));

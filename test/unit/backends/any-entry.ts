@@ -1,6 +1,6 @@
 /** Any entry that a registry may write to a server. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Entry } from '../../../src/backends/backend.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clipped, fromWholeCharacter } from '../../../src/checks/clipped.ts';
 import { OutputTail } from '../../../src/system/processes/output-tail.ts';
@@ -6,14 +6,14 @@ import { OutputTail } from '../../../src/system/processes/output-tail.ts';
 const text = fc.string({ unit: 'grapheme', maxLength: 3000 });
 
 describe('an output that is kept', () => {
-  it('is the start of the text, at most 4,096 bytes, with whole characters', () => {
+  it('is the start of the text, at most 4,096 bytes, with whole characters', async () => {
     expect(clipped('short')).toBe('short');
     expect(clipped('x'.repeat(5000))).toBe('x'.repeat(4096));
     expect(clipped(`x${'€'.repeat(2000)}`)).toBe(`x${'€'.repeat(1365)}`);
     // Here the limit is within a character.
     expect(clipped('€'.repeat(2000))).toBe('€'.repeat(1365));
     expect(clipped(`xx${'€'.repeat(2000)}`)).toBe(`xx${'€'.repeat(1364)}`);
-    fc.assert(
+    await fc.assert(
       fc.property(text, (whole) => {
         const kept = clipped(whole);
         expect(whole.startsWith(kept)).toBe(true);
@@ -27,8 +27,8 @@ describe('an output that is kept', () => {
 });
 
 describe('the tail of an output that arrives in chunks', () => {
-  it('is its last 4,096 bytes, less a character that was cut', () => {
-    fc.assert(
+  it('is its last 4,096 bytes, less a character that was cut', async () => {
+    await fc.assert(
       fc.property(text, fc.array(fc.nat({ max: 5000 }), { maxLength: 10 }), (whole, cuts) => {
         const tail = new OutputTail(4096);
         const bytes = Buffer.from(whole);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeHealthRequest, readHealthResponse } from '../../../src/checks/grpc-health.ts';
 
@@ -34,8 +34,8 @@ describe('the health response', () => {
     expect(readHealthResponse(bytes)).toBe(status);
   });
 
-  it('never throws, whatever comes', () => {
-    fc.assert(
+  it('never throws, whatever comes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), fc.boolean(), (bytes, isFramed) => {
         const status = readHealthResponse(isFramed ? framed(...bytes) : bytes);
         expect([undefined, 'UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN']).toContain(

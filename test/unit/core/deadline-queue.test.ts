@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { LamportWindow } from '../../../src/core/messaging/lamport-window.ts';
@@ -7,8 +7,8 @@ import { Roster } from '../../../src/core/membership/roster.ts';
 import { seededRandom } from '../../../src/utils/random.ts';
 
 describe('the deadline queue', () => {
-  it('gives timers in the order of deadline, then of arming, and none early', () => {
-    fc.assert(
+  it('gives timers in the order of deadline, then of arming, and none early', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 50 })), (deadlines) => {
         const queue = new DeadlineQueue<readonly [number, number]>();
         deadlines.forEach((at, index) => queue.arm(at, [at, index]));

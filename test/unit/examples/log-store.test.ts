@@ -4,7 +4,7 @@
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import { lineOf, parseRecords } from '../../../examples/distributed-log/record.ts';
@@ -153,9 +153,9 @@ describe('a store', () => {
 });
 
 describe('replication, in any order of pages, repeated and from anybody', () => {
-  it('always holds a prefix of the log, and all records in the end', () => {
+  it('always holds a prefix of the log, and all records in the end', async () => {
     const page = fc.record({ from: fc.nat(20), to: fc.nat(20), reopen: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(page, { maxLength: 30 }), (pages) => {
         const home = makeFolder(directory);
         let store = new Store(home, 'log-1');

@@ -1,6 +1,6 @@
 /** The events of both machines: every one around a boundary for grids, and random ones. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
 

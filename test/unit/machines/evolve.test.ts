@@ -1,6 +1,6 @@
 /** Applying the facts with `evolve` gives the states that the machines have decided on. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
@@ -9,8 +9,8 @@ import { memberStatus } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../../property/machines/walk.ts';
 
-it('the facts of any history give the same states and clocks as actors of both machines', () => {
-  fc.assert(
+it('the facts of any history give the same states and clocks as actors of both machines', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       const walk = new Walk();
       const node = createActor(nodeMachine).start();
@@ -40,8 +40,8 @@ it('the facts of any history give the same states and clocks as actors of both m
   );
 });
 
-it('each record has the status that its two states imply, and an unknown node has no record', () => {
-  fc.assert(
+it('each record has the status that its two states imply, and an unknown node has no record', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       for (const { name, status, nodeState, memberState } of new Walk(history).members.values()) {
         expect(status, name).toBe(memberStatus(nodeState, memberState));

@@ -1,6 +1,6 @@
 /** The tables do what XState does with the machines they were compiled from: state, context, actions. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
@@ -58,8 +58,8 @@ describe('for every state, event and guard', () => {
 });
 
 describe('for any sequence of events', () => {
-  it('the node table agrees with an XState actor and with transition()', () => {
-    fc.assert(
+  it('the node table agrees with an XState actor and with transition()', async () => {
+    await fc.assert(
       fc.property(fc.array(nodeEvents, { maxLength: 30, size: 'max' }), (events) => {
         const actor = createActor(nodeMachine).start();
         let state = nodeTable.initial;
@@ -80,8 +80,8 @@ describe('for any sequence of events', () => {
     );
   });
 
-  it('the member table agrees with an XState actor and with transition()', () => {
-    fc.assert(
+  it('the member table agrees with an XState actor and with transition()', async () => {
+    await fc.assert(
       fc.property(fc.array(memberEvents, { maxLength: 30, size: 'max' }), (events) => {
         const actor = createActor(memberMachine).start();
         let state = memberTable.initial;

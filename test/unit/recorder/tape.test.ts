@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Tape, lengthBytes } from '../../../src/recorder/tape.ts';
 
@@ -24,8 +24,8 @@ const steps = fc.array(fc.oneof(sizes, fc.constant('drop' as const)), {
 });
 
 describe('a tape', () => {
-  it('holds the appended items that were not dropped, in order, small or large', () => {
-    fc.assert(
+  it('holds the appended items that were not dropped, in order, small or large', async () => {
+    await fc.assert(
       fc.property(steps, (script) => {
         const tape = new Tape();
         const model: string[] = [];

@@ -1,6 +1,6 @@
 /** The report of `npm run test:property`. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { testFilesIn } from '../../support/runner/test-files.ts';
@@ -76,8 +76,8 @@ it('the summary of all properties fits 24 lines of 80 columns, with the sum and 
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
-it('a property notes its seed and its number of cases for the summary', ({ task }) => {
+it('a property notes its seed and its number of cases for the summary', async ({ task }) => {
   for (const numRuns of [3, 4])
-    fc.assert(fc.property(fc.nat(), Number.isInteger), { numRuns, seed: 5 });
+    await fc.assert(fc.property(fc.nat(), Number.isInteger), { numRuns, seed: 5 });
   expect(task.meta).toEqual({ cases: 7, seed: 5 });
 });

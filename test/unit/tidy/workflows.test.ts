@@ -17,10 +17,10 @@ const { stages } = await import(new URL('scripts/test-stages.mjs', root).href);
 const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
 const { jobs } = parse(read('.github/workflows/ci.yml'));
 
-it('the CI workflow runs on each version of Node.js that the Docker image uses', () => {
+it('the CI workflow runs on the version of Node.js that the Docker image uses', () => {
   const images = [...read('packaging/Dockerfile').matchAll(/^FROM (?:node:(\d+))?/gm)];
   expect(images).not.toEqual([]);
-  for (const [, major] of images) expect(jobs.test.strategy.matrix.node).toContain(Number(major));
+  for (const [, major] of images) expect(jobs.test.container.image).toMatch(`node:${major}-`);
 });
 
 it('the CI workflow has a job for the checks, and one for each stage of the tests', () => {

@@ -62,7 +62,6 @@ function virtualEmit(before: Method): Method {
     const emitAsBefore = (): unknown => before.apply(this, args);
     // Under Jest, the listener is on a copy of `process`, which never gets this event.
     if (event === 'exit') beforeRealExit();
-    // Node.js 20 loses the context of an exception in `queueMicrotask`.
     const isThrown = event === 'uncaughtException' && detail === 'uncaughtException';
     if (isThrown && error instanceof ProcessExit) return true;
     const source = currentProcess();

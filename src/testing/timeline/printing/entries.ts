@@ -2,7 +2,6 @@
 
 import type { Line } from '../line.ts';
 import { traitsOf } from '../line-kinds.ts';
-import { groupBy } from './group-by.ts';
 import { idsOf, wordsOf } from './words.ts';
 import type { Vocabulary, Words } from './words.ts';
 
@@ -40,7 +39,7 @@ export interface Entry {
 
 /** Faults and the changes of a member's status get no entry, because they are always shown. */
 export function entriesOf(lines: readonly Line[], vocabulary: Vocabulary): readonly Entry[] {
-  const connections = groupBy(lines, ({ connection }) => connection);
+  const connections = Map.groupBy(lines, ({ connection }) => connection);
   const entries: Entry[] = [];
   let period = 0;
   for (const line of lines) {

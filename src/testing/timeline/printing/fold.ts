@@ -5,7 +5,6 @@ import type { Line } from '../line.ts';
 import { traitsOf } from '../line-kinds.ts';
 import { entriesOf } from './entries.ts';
 import type { Entry } from './entries.ts';
-import { groupBy } from './group-by.ts';
 import { markRepeats, repeatsMax } from './repeats.ts';
 import { streamsOf } from './streams.ts';
 import type { Stream } from './streams.ts';
@@ -128,7 +127,7 @@ function reactionsIn(entries: readonly Entry[]): ReadonlyMap<Entry, Entry> {
 function seriesOf({ entries, breaks }: Stream, level: Level): readonly (readonly Entry[])[] {
   if (entries.length <= repeatsMax) return entries.map((entry) => [entry]);
   const allSeries: Entry[][] = [];
-  for (const period of groupBy(entries, (entry) => entry.period).values()) {
+  for (const period of Map.groupBy(entries, (entry) => entry.period).values()) {
     const open = new Map<string, Entry[]>();
     let pattern = '';
     for (const entry of period) {

@@ -2,7 +2,7 @@
 
 import { ellipsis } from '../shown-text.ts';
 import type { Entry, Mark } from './entries.ts';
-import { commonest, groupBy } from './group-by.ts';
+import { commonest } from './commonest.ts';
 
 /** What is said more often than this is a habit, like a heartbeat. */
 export const repeatsMax = 4;
@@ -15,7 +15,8 @@ export function markRepeats(entries: readonly Entry[]): void {
       words.values.length > 0 && !first.text.includes(ellipsis) && !isArrival(first),
   );
   markRepeatsOfOneServer(named);
-  for (const alike of groupBy(named, ({ words }) => words.shape).values()) markExtraCopies(alike);
+  for (const alike of Map.groupBy(named, ({ words }) => words.shape).values())
+    markExtraCopies(alike);
 }
 
 /** The line of a late arrival has the text of its message, but is no second message. */
@@ -25,7 +26,10 @@ function isArrival({ related }: Entry['first']): boolean {
 
 /** A retry is the first success after a failure with the same text, also at another receiver. */
 function markRetries(entries: readonly Entry[]): void {
-  for (const same of groupBy(entries, ({ first }) => `${first.server}\n${first.text}`).values()) {
+  for (const same of Map.groupBy(
+    entries,
+    ({ first }) => `${first.server}\n${first.text}`,
+  ).values()) {
     const lastByPeer = new Map<string | undefined, Entry>();
     const retries = new Map<Entry, Entry>();
     let previous: Entry | undefined;
@@ -46,7 +50,7 @@ function markRetries(entries: readonly Entry[]): void {
 
 function markRepeatsOfOneServer(entries: readonly Entry[]): void {
   const keyOf = ({ first }: Entry): string => `${first.server}\n${first.peer}\n${first.text}`;
-  for (const same of groupBy(entries, keyOf).values()) {
+  for (const same of Map.groupBy(entries, keyOf).values()) {
     const [original, ...repeats] = same;
     if (original === undefined || repeats.length === 0 || same.length > repeatsMax) continue;
     for (const entry of same) mark(entry, 'repeated', same);
@@ -56,7 +60,7 @@ function markRepeatsOfOneServer(entries: readonly Entry[]): void {
 
 /** Finds a text that more servers have said or got than is usual for its kind, such as a job that two have run. */
 function markExtraCopies(alike: readonly Entry[]): void {
-  const groups = [...groupBy(alike, ({ first }) => first.text).values()];
+  const groups = [...Map.groupBy(alike, ({ first }) => first.text).values()];
   const counts = groups.map(({ length }) => length).toSorted((a, b) => a - b);
   const usual = commonest(counts).item ?? 1;
   for (const same of groups) {

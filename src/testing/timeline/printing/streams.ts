@@ -2,7 +2,7 @@
 
 import { lateMs } from '../line.ts';
 import type { Entry } from './entries.ts';
-import { commonest, groupBy } from './group-by.ts';
+import { commonest } from './commonest.ts';
 import { isByte, numberOf } from './words.ts';
 
 /** A value has a habit, such as counting up by 1, if this share of its steps follows it. */
@@ -20,7 +20,7 @@ export interface Stream {
 export function streamsOf(entries: readonly Entry[]): readonly Stream[] {
   const keyOf = ({ first, lasting, words, repeats }: Entry): string =>
     [first.kind, first.server, first.peer, lasting, words.shape, repeats === undefined].join('\n');
-  return [...groupBy(entries, keyOf).values()].flatMap(splitByType).map((stream) => ({
+  return [...Map.groupBy(entries, keyOf).values()].flatMap(splitByType).map((stream) => ({
     entries: stream,
     breaks: new Set([...afterSilence(stream), ...againstHabit(stream)]),
   }));
@@ -35,7 +35,7 @@ function splitByType(entries: readonly Entry[]): readonly (readonly Entry[])[] {
     return size <= typesMax && size * 2 < entries.length;
   });
   const typeOf = ({ words }: Entry): string => places.map((at) => words.values[at]).join();
-  return [...groupBy(entries, typeOf).values()];
+  return [...Map.groupBy(entries, typeOf).values()];
 }
 
 /** A silence is much longer than the stream's other long pauses. */
@@ -52,7 +52,7 @@ function afterSilence(entries: readonly Entry[]): readonly Entry[] {
 
 /** Finds a counter that skips, stands still or goes back, and a constant that changes. */
 function againstHabit(entries: readonly Entry[]): readonly Entry[] {
-  const byCount = groupBy(entries, ({ values }) => values.length);
+  const byCount = Map.groupBy(entries, ({ values }) => values.length);
   return [...byCount].flatMap(([count, comparable]) => {
     const steps = stepsOf(comparable);
     const places = Array.from({ length: count }, (_, at) => at);

@@ -1,6 +1,5 @@
 /** Finds the ids that have no digit. By its spelling alone, such an id cannot be told from a word like `userLeft`. */
 
-import { groupBy } from './group-by.ts';
 import { token } from './words.ts';
 import type { Vocabulary } from './words.ts';
 
@@ -38,7 +37,7 @@ function wordsByPlace(texts: ReadonlySet<string>): ReadonlyMap<string, ReadonlyS
 
 /** A random id can look like a plain word. It then consists of the characters of the other ids in its place. */
 function idsAmong(words: readonly string[]): readonly string[] {
-  const groups = groupBy(words, looksRandom);
+  const groups = Map.groupBy(words, looksRandom);
   const [random = [], plain = []] = [groups.get(true), groups.get(false)];
   if (random.length < Math.max(idsOfOnePlaceMin, plain.length)) return [];
   const alphabet = new Set(random.join(''));

@@ -106,7 +106,6 @@ export const programs = {
 
   'a POST that gets the status 421': () => misdirected((response) => response.end('not here')),
 
-  // Before Node.js 26, a real `fetch` fails here.
   'a POST that gets the status 421 in pieces': () =>
     misdirected((response) => response.write('not')),
 };

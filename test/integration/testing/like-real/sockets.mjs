@@ -114,7 +114,6 @@ export const programs = {
     return [localPort === port, remoteAddress, remoteFamily];
   },
 
-  // Node.js 20 ignores this option.
   'the blockList of a server': async () => {
     const server = createServer({ blockList: blockListOf(host) }, (peer) => peer.end('welcome'));
     return (await connect(await portOf(server), host).toArray()).join();

@@ -9,7 +9,7 @@ const [seed, numRuns] = process.argv.slice(2).map(Number);
 export async function playTwice(constraints, play) {
   process.on('warning', (warning) => assert.fail(warning));
   let entries = 0;
-  for (const schedule of fc.sample(schedules(constraints), { seed, numRuns })) {
+  for (const schedule of await fc.sample(schedules(constraints), { seed, numRuns })) {
     const history = await play(schedule);
     assert.deepEqual(await play(schedule), history, `The runs differ: ${schedule.toString()}`);
     entries += history.length;

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import {
@@ -17,8 +17,8 @@ const part = fc.constantFrom('/', '.', '..', 'a', '~', '~002f', '~escaped', '%2F
 const name = fc.string({ unit: part, minLength: 1, maxLength: 6 });
 const idOf = (node: string, id: string) => serviceId({ node, record: { ...recordOf('log'), id } });
 
-it('an encoded id passes a URL router unchanged, and decodes to the original', () => {
-  fc.assert(
+it('an encoded id passes a URL router unchanged, and decodes to the original', async () => {
+  await fc.assert(
     fc.property(name, name, name, (node, id, check) => {
       const written = idOf(node, id);
       for (const last of [written, aliveCheckId(written), checkId(written, check)]) {

@@ -1,6 +1,6 @@
 /** What is written to Consul is read back whole, whatever the texts are. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import type { Entry } from '../../../../src/backends/backend.ts';
@@ -28,8 +28,8 @@ function inConsul(written: Entry): ConsulInstance {
   };
 }
 
-it('an instance in Consul’s layout is read back as it was written', () => {
-  fc.assert(
+it('an instance in Consul’s layout is read back as it was written', async () => {
+  await fc.assert(
     fc.property(entry, (written) => {
       const stored = inConsul(written);
       const values = Object.values(stored.Service.Meta ?? {});

@@ -1,17 +1,17 @@
 /** Messages of ZooKeeper's protocol, however the network divides them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { Frames, JuteReader, JuteWriter } from '../../../../src/backends/zookeeper/jute.ts';
 
-it('Jute data is read back as it was written, in chunks of any size', () => {
+it('Jute data is read back as it was written, in chunks of any size', async () => {
   const message = fc.record({
     int: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }),
     long: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
     texts: fc.array(fc.string({ unit: 'grapheme', maxLength: 20 }), { maxLength: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message), fc.integer({ min: 1, max: 40 }), (messages, size) => {
       const sent = messages.map(({ int, long, texts }) => {
         const writer = new JuteWriter().int(int).long(long).int(texts.length);

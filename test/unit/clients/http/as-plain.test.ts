@@ -188,10 +188,7 @@ it('createConnection passes all its arguments on for another host', async () => 
   expect(socket.destroy().authorized).toBe(true);
 });
 
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-const hasProxyEnv = major > 24 || (major === 24 && minor >= 5) || (major === 22 && minor >= 21);
-
-describe.skipIf(!hasProxyEnv)('with proxyEnv (Node.js 22.21, 24.5 or later)', () => {
+describe('with proxyEnv', () => {
   it.each([{}, { NO_PROXY: '.service.folkmoot' }, { no_proxy: 'localhost' }])(
     'services are reached directly, and other hosts through the proxy (%j)',
     async (exempt) => {

@@ -90,7 +90,10 @@ describe('undici', () => {
     const { gone, well, held, wake, cluster } = await twoInstances();
     const dispatcher = dispatcherOf(cluster);
     const query = fetch(url, { dispatcher, method: 'QUERY', body: 'record' });
-    expect(await Promise.all([get(dispatcher), (await query).text()])).toEqual(['well', 'well']);
+    expect(await Promise.all([get(dispatcher), query.then((answer) => answer.text())])).toEqual([
+      'well',
+      'well',
+    ]);
     expect(well.bodies).toContain('record');
     const asked = gone.requests.length;
     for (let count = 0; count < 5; count += 1) expect(await get(dispatcher)).toBe('well');

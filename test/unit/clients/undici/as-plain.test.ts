@@ -5,6 +5,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createServer as createTlsServer } from 'node:https';
 import { Readable } from 'node:stream';
 
+import * as undici from 'undici';
 import {
   Agent,
   errors,
@@ -80,9 +81,13 @@ describe('a request to a service', () => {
 
   it('keeps its async context in every attempt', async () => {
     const context = new AsyncLocalStorage<string>();
-    const [broken, one] = [await breaking(), await start('one')];
+    const broken = await start('broken', ({ url: path, socket }, response) =>
+      path === '/first' ? response.end() : socket.destroy(),
+    );
+    const one = await start('one');
     const seen: unknown[] = [];
-    const dispatcher = new Agent().compose(
+    const agent = new Agent();
+    const dispatcher = agent.compose(
       (dispatch) => (options, handler) => {
         seen.push(context.getStore());
         return dispatch(options, handler);
@@ -91,11 +96,11 @@ describe('a request to a service', () => {
     );
     closeAfterTest({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
     // The connection to the first instance is made in another context.
-    const connected = new Promise((resolve) => dispatcher.once('connect', resolve));
-    const aborted = { dispatcher, signal: AbortSignal.abort() };
-    await request(`http://127.0.0.1:${broken.port}`, aborted).catch(() => connected);
+    await (await request(`http://127.0.0.1:${broken.port}/first`, { dispatcher })).body.dump();
+    await waitFor(() => Object.values(agent.stats).some((pool) => 'free' in pool && pool.free > 0));
     await context.run('mine', () => request(url, { dispatcher }));
     expect(seen).toEqual([undefined, 'mine', 'mine']);
+    expect(broken.connections.taken).toBe(1);
   });
 
   it('tries the only instance again after the default timeout for connecting', async () => {
@@ -184,12 +189,15 @@ describe('a request to another host', () => {
     expect(await Promise.all(answers)).toEqual(['one', 'proxy']);
   });
 
-  it('works with interceptors, even if the global dispatcher knows only legacy handlers', async () => {
+  it('works with interceptors, even if the global dispatcher knows only legacy handlers', async ({
+    skip,
+  }) => {
+    skip('Dispatcher1Wrapper' in undici, 'undici 8 has a global dispatcher of its own');
     const one = await start('one');
     const agent = getGlobalDispatcher();
     useGlobally({
       dispatch: (options, handler) =>
-        agent.dispatch(options, handler.onConnect === undefined ? {} : handler),
+        agent.dispatch(options, 'onConnect' in handler ? handler : {}),
     } as Dispatcher);
     const dispatcher = dispatcherOf(new FakeRegistry()).compose(interceptors.retry());
     const { body } = await request(`http://127.0.0.1:${one.port}/`, { dispatcher });
@@ -284,7 +292,7 @@ describe('a request that cannot begin', () => {
     };
     const dispatcher = dispatcherOf(new FakeRegistry(), { rendezvousKey });
     const seen: unknown[] = [];
-    dispatcher.dispatch(options, { onError: (one) => seen.push(one) });
+    dispatcher.dispatch(options, { onError: (one: Error) => seen.push(one) } as object);
     dispatcher.dispatch(options, {
       onRequestStart: () => {},
       onResponseError: (_, one) => seen.push(one),

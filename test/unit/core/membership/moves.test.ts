@@ -1,6 +1,6 @@
 /** When a node checks the old address of a name that another address claims, and what it then decides. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   contestMsMax,
@@ -80,7 +80,7 @@ const restarts = fc.record({
   seed: fc.nat(),
 });
 
-it('the name of a dead process moves to the newest claim within the shortest suspicion timeout', () => {
+it('the name of a dead process moves to the newest claim within the shortest suspicion timeout', async () => {
   const property = fc.property(restarts, (drawn) => {
     const { standing, mode, incarnations, gapMs, tethers, seed } = drawn;
     const scene = new Scene({ ...quiet, tethers }, seed).meet('x', ...crowd(8));
@@ -106,7 +106,7 @@ it('the name of a dead process moves to the newest claim within the shortest sus
     expect(scene.member('x')).toMatchObject({ tags: tagsOf(newest.role) });
     expect(scene.facts('member-failed')).toHaveLength(1);
   });
-  fc.assert(property, { numRuns: cases(1_500) });
+  await fc.assert(property, { numRuns: cases(1_500) });
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /** A running node corrects what others say about it, and tells a sender whose accusation is out of date. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { incarnationMax } from '../../../../src/core/membership/nodes.ts';
 import { formatAddress } from '../../../../src/model/addresses/address.ts';
@@ -115,7 +115,7 @@ const accusations = fc.array(
   { minLength: 4, maxLength: 12 },
 );
 
-it('an outdated accusation gets the newer alive message in reply, once in a gossip interval', () => {
+it('an outdated accusation gets the newer alive message in reply, once in a gossip interval', async () => {
   const property = fc.property(accusations, (story) => {
     const scene = new Scene({ gossipNodes: 0 }).meet('x', 'y', 'z', ...crowd(3));
     scene.command({ kind: 'set-tags', tags: tagsOf('web') });
@@ -135,7 +135,7 @@ it('an outdated accusation gets the newer alive message in reply, once in a goss
       expect(scene.outputs('send')).toHaveLength(replies.length);
     }
   });
-  fc.assert(property, { numRuns: cases(600) });
+  await fc.assert(property, { numRuns: cases(600) });
 });
 
 const intents = fc.record({
@@ -145,7 +145,7 @@ const intents = fc.record({
   leavesMeanwhile: fc.boolean(),
 });
 
-it('a node refutes a forced leave once, after a probe timeout in which it may still leave itself', () => {
+it('a node refutes a forced leave once, after a probe timeout in which it may still leave itself', async () => {
   const property = fc.property(fc.array(intents, { minLength: 1, maxLength: 3 }), (story) => {
     const scene = new Scene().meet('b').enter();
     scene.merge(stateOf([], { statusTimes: new Map([['a', 5]]) }));
@@ -172,7 +172,7 @@ it('a node refutes a forced leave once, after a probe timeout in which it may st
       expect(scene.status('a')).toBe('alive');
     }
   });
-  fc.assert(property, { numRuns: cases(600) });
+  await fc.assert(property, { numRuns: cases(600) });
 });
 
 it.each([

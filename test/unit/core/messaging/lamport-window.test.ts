@@ -1,6 +1,6 @@
 /** The window of Lamport times accepts no item twice, refuses a recent one only at a limit, and stays small. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EventCopies, sendersMax } from '../../../../src/core/messaging/event-copies.ts';
 import { LamportWindow, windowBytesMax } from '../../../../src/core/messaging/lamport-window.ts';
@@ -29,7 +29,7 @@ const arrivals = fc.array(
   { maxLength: 60, size: 'max' },
 );
 
-it('a window accepts each recent item once, and drops its oldest times when it holds too many bytes', () => {
+it('a window accepts each recent item once, and drops its oldest times when it holds too many bytes', async () => {
   const property = fc.property(arrivals, (story) => {
     const window = windowOf();
     const accepted = new Map<number, Item[]>();
@@ -53,7 +53,7 @@ it('a window accepts each recent item once, and drops its oldest times when it h
     const stored = window.slots.flatMap((slot) => (slot ? [[slot.time, slot.items] as const] : []));
     expect(new Map(stored)).toEqual(accepted);
   });
-  fc.assert(property, { numRuns: cases(1_000) });
+  await fc.assert(property, { numRuns: cases(1_000) });
 });
 
 it.each([0, 7, 2 ** 31])('a window takes 1,024 items of the time %i, and no more', (time) => {

@@ -2,7 +2,7 @@
 
 import { getEventListeners } from 'node:events';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ConsulCluster } from '../../../../src/ports/consul-http/cluster.ts';
 import { consulHttpLimits } from '../../../../src/ports/consul-http/consul-http-limits.ts';
@@ -38,12 +38,12 @@ describe('an index', () => {
     expect(keys.map((key) => indexes.of(key))).toEqual(before);
   });
 
-  it('never goes back, whatever the clock does, and is higher after a restart', () => {
+  it('never goes back, whatever the clock does, and is higher after a restart', async () => {
     const step = fc.record({
       key: fc.constantFrom('a', 'b', 'c'),
       ms: fc.integer({ min: -9_999 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         let now = start;
         let highest = start;

@@ -5,7 +5,7 @@ import { seededRandom } from '../../../../src/utils/random.ts';
 import { countMax } from '../../../../src/registry/partitions/claim.ts';
 import { Shuffle } from '../../../../src/registry/partitions/shuffle.ts';
 
-it('the lazy shuffle gives the same order as shuffling a whole array, for any expected number of draws', () => {
+it('the lazy shuffle gives the same order as shuffling a whole array, for any expected number of draws', async () => {
   const counts = fc.oneof(fc.integer({ min: 1, max: 70 }), fc.integer({ min: 1, max: countMax }));
   const expected = fc.constantFrom(0, 0.5, 1, 2, 3, 33, 1e6);
   const property = fc.property(counts, expected, fc.nat(), (count, expectedDraws, seed) => {
@@ -19,5 +19,5 @@ it('the lazy shuffle gives the same order as shuffling a whole array, for any ex
     });
     expect(drawn).toEqual(array);
   });
-  fc.assert(property, { seed: 1, numRuns: 100, examples: [[countMax, 0, 1]] });
+  await fc.assert(property, { seed: 1, numRuns: 100, examples: [[countMax, 0, 1]] });
 });

@@ -103,8 +103,8 @@ describe('a question', () => {
     expect([response.questions?.length, response.answers?.length]).toEqual([4, 4]);
   });
 
-  it('is answered for any name that a node may have', () => {
-    fc.assert(
+  it('is answered for any name that a node may have', async () => {
+    await fc.assert(
       fc.property(fc.string({ minLength: 1, maxLength: 128, unit: 'grapheme' }), (nodeName) => {
         const questions = [{ name: service, type: 'PTR' as const }];
         const answers = answersTo(questions, { ...own, nodeName });
@@ -149,8 +149,8 @@ const busyMessage = [
   'X3NlcmZfYmwAJgRfdGNwBWxvY2FsAAAQAAEACgHff////wAAAAAACgEAAAAAAAAK',
 ].join('');
 
-it('junk is refused, and no address is found in it', () => {
-  fc.assert(
+it('junk is refused, and no address is found in it', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 512 }), (bytes) => {
       const message = readMessage(Buffer.from(bytes));
       expect(finder().read(message ?? {}).addresses).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   NodeClock,
@@ -14,8 +14,8 @@ describe('the clock of a simulated machine', () => {
     expect(clock.read(1_000.5)).toBe(epochMs + 1_250.5);
   });
 
-  it('wakes at the first instant at which a deadline is reached, whatever its rate', () => {
-    fc.assert(
+  it('wakes at the first instant at which a deadline is reached, whatever its rate', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: -100_000, max: 100_000 }),
         fc.double({ min: 0.5, max: 2, noNaN: true }),

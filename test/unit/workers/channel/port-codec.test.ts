@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import type { OwnerDelta } from '../../../../src/model/messages/catalogue-message.ts';
@@ -102,9 +102,9 @@ describe('a sequential codec', () => {
     expect([hasKey(), hasKey()]).toEqual([true, false]);
   });
 
-  it('carries more kinds of objects than it can remember', () => {
+  it('carries more kinds of objects than it can remember', async () => {
     const [encoder, decoder] = ends<Batch>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(200), { maxLength: 80, size: 'max' }), (kinds) => {
         const notes = kinds.map(
           (kind) => ({ level: 'warn', text: 't', fields: { [`key${kind}`]: { kind } } }) as const,
@@ -163,9 +163,9 @@ describe("the codec of the engine's thread", () => {
     ['a name', (name) => ({ name })],
     ['the key of a tag', (key) => ({ tags: new Map([[key, '"']]) })],
     ['the value of a tag', (value) => ({ tags: new Map([['key', value]]) })],
-  ])('carries any bytes in %s, and the rest of the batch with them', (_, change) => {
+  ])('carries any bytes in %s, and the rest of the batch with them', async (_, change) => {
     const [encoder, decoder] = [new ThreadCodec(), new ThreadCodec()];
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const members = [{ ...member, ...change(text) }];
         const sent = { ...batch, checkpoint: { ...batch.clocks, members } };

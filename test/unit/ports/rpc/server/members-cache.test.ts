@@ -1,6 +1,6 @@
 /** After any facts, the RPC server's cache of encoded members equals a fresh encoding. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Journal } from '../../../../../src/journal/journal.ts';
@@ -39,7 +39,7 @@ const statuses = ['alive', 'leaving', 'left', 'failed'];
 describe('the members in the RPC server’s cache', () => {
   it('equal the node’s members after any changes', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, fc.integer({ min: 1, max: 5 }), async (history, every) => {
+      fc.property(histories, fc.integer({ min: 1, max: 5 }), async (history, every) => {
         const backend = new ViewBackend();
         const cache = new MembersCache(backend);
         const { facts } = new Walk(history);
@@ -56,8 +56,8 @@ describe('the members in the RPC server’s cache', () => {
     );
   });
 
-  it('equal the node’s members after a checkpoint, whatever it leaves out', () => {
-    fc.assert(
+  it('equal the node’s members after a checkpoint, whatever it leaves out', async () => {
+    await fc.assert(
       fc.property(histories, histories, (before, missed) => {
         const backend = new ViewBackend();
         const cache = new MembersCache(backend);
@@ -73,8 +73,8 @@ describe('the members in the RPC server’s cache', () => {
     );
   });
 
-  it('are matched by a literal filter in the same way as by the equivalent regular expression', () => {
-    fc.assert(
+  it('are matched by a literal filter in the same way as by the equivalent regular expression', async () => {
+    await fc.assert(
       fc.property(histories, fc.constantFrom(...statuses), (history, status) => {
         const { members } = new Walk(history);
         const names = (filter: {
