@@ -8,8 +8,7 @@ import type { Peer } from './peers.ts';
 
 export class AwaitedSyncs {
   readonly #view: PartitionView;
-  /** Each sender has the process that held the partition at the latest review, if one did. */
-  readonly #senders = new Map<number, Map<string, string | undefined>>();
+  readonly #senders = new Map<number, Set<string>>();
 
   constructor(view: PartitionView) {
     this.#view = view;
@@ -20,16 +19,13 @@ export class AwaitedSyncs {
   }
 
   begin(partition: number, senders: readonly string[]): void {
-    this.#senders.set(partition, new Map(senders.map((member) => [member, undefined])));
+    this.#senders.set(partition, new Set(senders));
   }
 
   /** Forgets the senders that have finished. */
   review(partition: number): void {
-    const senders = this.#senders.get(partition) ?? new Map<string, string | undefined>();
-    for (const member of senders.keys()) {
-      if (this.#hasFinished(member, partition)) senders.delete(member);
-      else senders.set(member, this.#holderOf(member, partition)?.process);
-    }
+    const senders = this.#senders.get(partition) ?? new Set<string>();
+    for (const member of senders) if (this.#hasFinished(member, partition)) senders.delete(member);
   }
 
   end(partition: number): void {
@@ -51,14 +47,9 @@ export class AwaitedSyncs {
     return !claim.wanted.has(partition) && owners.every(({ peer }) => peer.member !== member);
   }
 
-  /** A process gives a sound copy up only after its last `sync`, although it owes another if the holders change again. */
+  /** A holder can take further writes, so only a former one has finished. */
   #hasFinished(member: string, partition: number): boolean {
-    const peer = this.#holderOf(member, partition) ? undefined : this.#peerOf(member);
-    if (peer === undefined) return false;
-    if (this.hasSentAll(member, partition)) return true;
-    const { wanted, failing } = peer.claim;
-    const hasHeld = this.#senders.get(partition)?.get(member) === peer.process;
-    return hasHeld && !wanted.has(partition) && !failing.has(partition);
+    return this.#holderOf(member, partition) === undefined && this.hasSentAll(member, partition);
   }
 
   #holderOf(member: string, partition: number): Peer | undefined {

@@ -15,18 +15,27 @@ const states = {
   unsynced: ['held unsynced'],
   stopping: ['held draining'],
   left: ['draining stored'],
-  withCopy: ['stored', 'draining stored wanted', 'draining stored unsynced', 'restarting stored'],
+  handedOver: ['stored weightless'],
+  withCopy: [
+    'stored wanted',
+    'stored unsynced',
+    'draining stored wanted',
+    'draining stored unsynced',
+    'restarting stored',
+  ],
   empty: ['wanted'],
   away: [''],
 } as const;
 type Kind = keyof typeof states;
+
+const isHeir = (kind: Kind): boolean => kind === 'sound' || kind === 'unsynced';
 
 const names = ['a', 'b', 'c', 'd', 'e'];
 const other = fc
   .constantFrom<Kind>('sound', 'sound', ...(Object.keys(states) as Kind[]))
   .chain((kind) => fc.constantFrom<string>(...states[kind]).map((words) => ({ kind, words })));
 
-it('a copy forgets a disk only if that has left, is empty or is replaced', async () => {
+it('a copy forgets a disk only if that has left, has handed over, is empty or is replaced', async () => {
   const others = fc.array(other, { minLength: names.length, maxLength: names.length });
   const property = fc.property(others, fc.boolean(), async (all, isStopping) => {
     let note = '';
@@ -47,13 +56,15 @@ it('a copy forgets a disk only if that has left, is empty or is replaced', async
     // A copy that has handed over remembers only its heirs.
     const hasHandedOver = isStopping && hasHeir && server.partitions.stateOf(0) === 'dormant';
     const mayGo = (kind: Kind): boolean =>
-      (hasHandedOver && kind !== 'sound' && kind !== 'unsynced') ||
+      (hasHandedOver && !isHeir(kind)) ||
       (copies >= 4 && (isSynced || left > 0)) ||
       (kind === 'left' && hasHeir) ||
+      (kind === 'handedOver' && copies >= 4) ||
       (kind === 'empty' && isSynced);
     const kinds = (isKept: boolean) =>
       all.filter((_, at) => group.includes(names[at]!) === isKept).map(({ kind }) => kind);
     expect(kinds(false).filter((kind) => !mayGo(kind))).toEqual([]);
+    expect(hasHandedOver ? kinds(true).filter((kind) => !isHeir(kind)) : []).toEqual([]);
     // A critical holder gets no `sync`.
     const critical = kinds(true).filter((kind) => kind === 'critical');
     expect(critical.length > group.length / 2 ? kinds(false) : []).toEqual([]);

@@ -179,7 +179,7 @@ describe('a new copy that a second one has joined, before the three old holders 
   it.each([
     [`a ${old}, b ${old}`, 3],
     [`b ${old}`, 4],
-    [`a ${resyncing}, b ${resyncing}`, 3],
+    [`a ${resyncing}, b ${resyncing}`, 5],
     [`a ${resyncing} restarted, b ${old}`, 4],
     [`a stored restarted weightless, b ${old}`, 3],
     [`a stored wanted weightless, b ${old}`, 4],
@@ -203,8 +203,37 @@ describe('a new copy that a second one has joined, before the three old holders 
 
   it('no longer awaits one that has handed over, if that fails later', async () => {
     const rest = `b ${old}, c held, d held`;
-    const { server } = await play([...joined, { see: `a ${resyncing}, ${rest}` }, { see: rest }]);
+    const { server } = await play([
+      ...joined,
+      { see: `a stored weightless, ${rest} suspect` },
+      { see: rest },
+    ]);
     expect(server.partitions.quorumOf(0)).toBe(3);
+  });
+
+  it.each([
+    ['a stored weightless, b stored weightless', 2],
+    ['a weightless, b weightless', 2],
+    ['a wanted weightless, b wanted weightless', 3],
+  ])(
+    'drops at once those that have handed over: beside "%s", the quorum is %i',
+    async (see, quorum) => {
+      const { server } = await play([...joined, { see: `${see}, c held, d held` }]);
+      expect(server.partitions.quorumOf(0)).toBe(quorum);
+    },
+  );
+
+  it('serves with all holders while its sync fails for good', async () => {
+    const failing: Step = { see: `b ${old}, c held, d held`, sync: 'fails', ms: 600_000 };
+    const { server } = await play([...joined, failing]);
+    expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, 4]);
+  });
+
+  it('goes on after giveUp, if two of them are gone', async () => {
+    const gone: Step = { see: 'c held minority, d stored wanted', sync: 'works', ms: 10_000 };
+    expect((await play([...joined, gone])).server.partitions.holds(0)).toBe(false);
+    const { server } = await play([...joined, gone, { act: (one) => one.partitions.giveUp() }]);
+    expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, 2]);
   });
 
   it('ceases to serve if two of them are gone', async () => {

@@ -1,0 +1,58 @@
+/** Decides which of its former holders a group keeps. */
+
+export interface FormerHolder {
+  readonly member: string;
+  /** It has drained for good. */
+  readonly hasLeft: boolean;
+  /** It runs, has sent all its writes, and does not want the partition back. */
+  readonly hasHandedOver: boolean;
+  /** It runs without a copy, and the holders have synced since. */
+  readonly isEmpty: boolean;
+}
+
+export interface GroupState {
+  readonly copies: number;
+  /** The members that hold the partition, with this disk. */
+  readonly holders: readonly string[];
+  /** How many of them are not suspected. */
+  readonly aliveCount: number;
+  /** How many of them are critical or in maintenance. */
+  readonly unusableCount: number;
+  /** Whether they have synced, and have each confirmed write. */
+  readonly hasAllWrites: boolean;
+  readonly former: readonly FormerHolder[];
+  /** A member that the group has left out while it was a single disk. */
+  readonly spare: string | undefined;
+}
+
+export interface NextGroup {
+  readonly members: readonly string[];
+  /** Set if the group is a single disk. The next holder that it sees may be out of date, and never vote for it. */
+  readonly spare: string | undefined;
+}
+
+export function nextGroup(state: GroupState): NextGroup {
+  const { copies, former, unusableCount } = state;
+  const members = new Set([...state.holders, ...membersOf(stillNeeded(state))]);
+  const candidates = membersOf([...former.filter(({ hasLeft }) => hasLeft), ...former]);
+  // Holders that are critical or in maintenance get no `sync`, so they must not become a majority by themselves.
+  for (const member of candidates) if (unusableCount > members.size / 2) members.add(member);
+  // An even group that is short of copies keeps one former holder, whose disk can break a tie.
+  const spare = candidates.concat(state.spare ?? []).find((member) => !members.has(member));
+  if (spare !== undefined && members.size % 2 === 0 && members.size < copies) members.add(spare);
+  return { members: [...members], spare: members.size === 1 ? spare : undefined };
+}
+
+/** The former holders whose disks may have writes that most of the others lack. */
+function stillNeeded({ copies, former, aliveCount, hasAllWrites }: GroupState): FormerHolder[] {
+  const leaverCount = former.filter(({ hasLeft }) => hasLeft).length;
+  const isComplete = aliveCount + leaverCount >= copies;
+  // A leaver has sent all that it had, and remembers only its heirs. If they kept an absent member in its place, each of
+  // the two could form a majority with another heir.
+  if (isComplete && (hasAllWrites || leaverCount > 0)) return [];
+  return former.filter((one) => !one.hasLeft && !one.isEmpty && !(isComplete && one.hasHandedOver));
+}
+
+function membersOf(former: readonly FormerHolder[]): string[] {
+  return former.map(({ member }) => member);
+}
