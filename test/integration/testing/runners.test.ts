@@ -90,7 +90,7 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
       'typescript@5',
       '@swc/core@1',
       '@swc/jest@0.2',
-      'fast-check@4',
+      'fast-check@5',
     ]);
   }, 600_000);
   afterAll(() => project[Symbol.dispose](), 600_000);
