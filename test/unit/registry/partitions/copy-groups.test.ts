@@ -205,7 +205,7 @@ describe('a new copy that a second one has joined, before the three old holders 
     const rest = `b ${old}, c held, d held`;
     const { server } = await play([
       ...joined,
-      { see: `a stored weightless, ${rest} suspect` },
+      { see: `a stored weightless maintenance, ${rest}` },
       { see: rest },
     ]);
     expect(server.partitions.quorumOf(0)).toBe(3);
@@ -214,6 +214,7 @@ describe('a new copy that a second one has joined, before the three old holders 
   it.each([
     ['a stored weightless, b stored weightless', 2],
     ['a weightless, b weightless', 2],
+    ['a stored weightless restarting, b stored weightless restarting', 3],
     ['a wanted weightless, b wanted weightless', 3],
   ])(
     'drops at once those that have handed over: beside "%s", the quorum is %i',
