@@ -118,6 +118,8 @@ export class CommandLine {
     for (const option of options) command.addOption(option);
     for (const option of options.filter(isSwitch)) {
       command.addOption(new Option(opposite(option)).hideHelp());
+      // Commander gives `--no-x` no default beside `--x`, and would show an explicit one in the help.
+      if (option.negate) command.setOptionValueWithSource(option.attributeName(), true, 'default');
     }
     return command.action(async () => {
       const flags = command.opts<RemoteFlags>();

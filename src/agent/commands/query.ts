@@ -50,7 +50,7 @@ export const querySubcommand: SubcommandSpec<QueryFlags> = {
       '--timeout <duration>',
       'how long to wait, such as 500ms or 15s; default: chosen by the agent',
     ),
-    new Option('--no-ack', 'do not request acks').default(true),
+    new Option('--no-ack', 'do not request acks'),
     optionWithDefault(
       '--relay-factor <number>',
       'how many other members relay a copy of each response',

@@ -62,6 +62,10 @@ describe('query', () => {
   });
 
   // Go: TestQueryCommandRun_tagFilter_failed, TestQueryCommandRun_nodeFilter_failed
+  it('shows no default for -no-ack, which would read as its opposite', async () => {
+    expect((await cli.run('query --help')).out).toMatch(/no-ack +do not request acks\n/);
+  });
+
   it('succeeds also when nobody answers', async () => {
     const out = "Query 'x' dispatched\nTotal Responses: 0\n";
     expect(await cli.run('query -no-ack x')).toEqual({ exitCode: 0, out, err: '' });
