@@ -19,6 +19,8 @@ export interface FleetOptions {
   /** How late each server hears of the others. The list repeats. */
   readonly lagsMs: readonly number[];
   readonly detectionMs?: number;
+  /** Whether the senders leave out the list of nodes that `quorumOf` takes. */
+  readonly omitsAsked?: boolean;
 }
 
 export interface Disk {
@@ -50,9 +52,14 @@ export class DiskFleet {
     return this.disks.filter((disk): disk is Disk & { server: Server } => !!disk.server);
   }
 
-  async add(): Promise<void> {
+  holdersOf(partition: number): Disk[] {
+    return this.running.filter(({ server }) => server.partitions.holds(partition));
+  }
+
+  async add({ isBehindCut = false } = {}): Promise<void> {
     const disk = { name: `n${this.disks.length}`, files: new Map() };
     this.disks.push(disk);
+    if (isBehindCut) this.network.putBehindCut(disk.name);
     await this.start(disk);
   }
 
@@ -99,12 +106,10 @@ export class DiskFleet {
   }
 
   #ask(through: Server, partition: number) {
-    const answering = through.partitions
-      .holdersOfPartition(partition)
-      .flatMap((holder) => this.#holding(through, holder, partition) ?? []);
-    const asked = [through, ...answering.map(({ server }) => server)];
-    // Without the list of those that were asked, each rule of the groups has to hold by itself.
-    const quorums = asked.map(({ partitions }) => partitions.quorumOf(partition));
+    const holders = through.partitions.holdersOfPartition(partition);
+    const answering = holders.flatMap((holder) => this.#holding(through, holder, partition) ?? []);
+    const asked = this.#options.omitsAsked ? [] : holders.map(({ node }) => node);
+    const quorums = answering.map(({ server }) => server.partitions.quorumOf(partition, asked));
     return { answering, quorum: Math.max(2, ...quorums) };
   }
 

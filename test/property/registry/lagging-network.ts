@@ -61,6 +61,11 @@ export class LaggingNetwork {
     }
   }
 
+  /** Lets a server that has yet to start do so behind the cut, if there is one. */
+  putBehindCut(name: string): void {
+    if (this.#behindCut.length > 0) this.#behindCut = [...this.#behindCut, name];
+  }
+
   /** Gossip says that a server is back before its new record arrives. */
   #revive(reader: Reader, { instance: { node, epoch } }: Server): void {
     const last = reader.failed.get(node);

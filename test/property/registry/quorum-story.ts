@@ -3,6 +3,7 @@
 import type { Server } from '../../unit/registry/partitions/world.ts';
 import { DiskFleet } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
+import { PartitionDisks } from './partition-disks.ts';
 
 export const actions = [
   'crash',
@@ -21,6 +22,7 @@ export const actions = [
   'stop all',
   'maintenance',
   'end maintenance',
+  'add behind the cut',
 ] as const;
 
 /** `pick` chooses a server. For a cut, its bits choose several. */
@@ -64,16 +66,13 @@ class Stage {
   readonly #story: QuorumStory;
   readonly #fleet: DiskFleet;
   readonly #confirmed = all.map((): number[] => []);
-  /**
-   * A partition's disks are those that have held it since it was last in place. The news of a change takes up to a second,
-   * so `latest` has followed it at once, and `earlier` not yet.
-   */
-  readonly #disksOf = all.map(() => ({ latest: new Set<Disk>(), earlier: new Set<Disk>() }));
+  readonly #disksOf: readonly PartitionDisks[];
   #step = 'the start';
 
   constructor(story: QuorumStory) {
     this.#story = story;
     this.#fleet = new DiskFleet({ ...story, count: all.length });
+    this.#disksOf = all.map((one) => new PartitionDisks(this.#fleet, one, story.copies));
   }
 
   async play(): Promise<void> {
@@ -139,11 +138,12 @@ class Stage {
         return;
       case 'allowed stop':
         return this.#stopIfAllowed(pick);
-      case 'add': {
+      case 'add':
+      case 'add behind the cut': {
         // The manual's exception: as many unused disks as `copies` that meet alone.
         const unused = fleet.disks.filter(({ note }) => note === undefined).length;
-        if (unused + 1 < this.#story.copies && fleet.disks.length < disksMax) await fleet.add();
-        return;
+        if (unused + 1 >= this.#story.copies || fleet.disks.length >= disksMax) return;
+        return fleet.add({ isBehindCut: action !== 'add' });
       }
       default:
         return action satisfies never;
@@ -169,12 +169,8 @@ class Stage {
     if (isPlanned) void server.partitions.planRestart();
     void server.stop().then(() => {
       if (disk.server !== server) return;
-      // A server that has handed over keeps its files if too few others remain, but they go on without it.
-      for (const partition of server.claim?.restartMs === 0 ? all : []) {
-        const heirs = this.#holdersOf(partition).filter((one) => one !== disk);
-        if (heirs.length > 0 && !server.partitions.holds(partition))
-          this.#disksOf[partition]!.latest.delete(disk);
-      }
+      // The end of a hand-over can fall between two looks.
+      for (const disks of this.#disksOf) disks.update();
       this.#fleet.end(disk, 'left');
     });
   }
@@ -197,7 +193,7 @@ class Stage {
     const servers = disk?.server.partitions.status()?.servers ?? [];
     if (!disk || !servers.find(({ node }) => node === disk.name)?.canStop) return;
     if (running.some(({ server }) => server.instance.mode !== 'serving')) return;
-    const served = all.filter((partition) => this.#holdersOf(partition).length > 0);
+    const served = all.filter((partition) => this.#fleet.holdersOf(partition).length > 0);
     if (pick % 2 === 0) this.#fleet.end(disk, 'silent');
     else this.#stop(disk, true);
     this.outcome.counts.allowedStops += 1;
@@ -213,9 +209,7 @@ class Stage {
     };
     for (const partition of all) {
       const meetsMost = ({ name }: Disk): boolean =>
-        Object.values(this.#disksOf[partition]!).every(
-          (disks) => [...disks].filter((disk) => reaches(name, disk.name)).length > disks.size / 2,
-        );
+        this.#disksOf[partition]!.areMost((disk) => reaches(name, disk.name));
       if (!running.some(meetsMost)) continue;
       this.outcome.counts.majorities += 1;
       this.#demandHolder(partition);
@@ -226,14 +220,14 @@ class Stage {
   #demandAllCopies(): void {
     const needed = Math.min(this.#story.copies, this.#fleet.running.length);
     for (const partition of all) {
-      const { length } = this.#holdersOf(partition);
+      const { length } = this.#fleet.holdersOf(partition);
       if (length < needed)
         this.outcome.needlessWaits.push(`at the end, partition ${partition} has ${length} holders`);
     }
   }
 
   #demandHolder(partition: number): void {
-    if (this.#holdersOf(partition).length > 0) return;
+    if (this.#fleet.holdersOf(partition).length > 0) return;
     this.outcome.needlessWaits.push(`after ${this.#step}, partition ${partition} has no holder`);
   }
 
@@ -245,7 +239,7 @@ class Stage {
       passed += tickMs;
       for (const partition of all) {
         this.#use(partition);
-        this.#track(partition);
+        this.#disksOf[partition]!.update();
       }
     }
   }
@@ -264,27 +258,5 @@ class Stage {
     const writer = running[(counts.reads + counts.failedReads + partition) % (running.length + 1)];
     const record = writer && this.#fleet.write(writer.server, partition);
     if (record !== undefined) confirmed.push(record);
-  }
-
-  #track(partition: number): void {
-    const { time, changedAt, network } = this.#fleet;
-    const { latest, earlier } = this.#disksOf[partition]!;
-    const holders = this.#holdersOf(partition);
-    const isSound = ({ name, server }: Disk): boolean =>
-      server?.claim?.unsynced.has(partition) === false &&
-      network.reach(name, holders[0]!.name) !== undefined;
-    const needed = Math.min(this.#story.copies, latest.size);
-    if (holders.length > 0 && holders.length >= needed && holders.every(isSound)) {
-      latest.clear();
-      if (time.now() - changedAt > 1_000) earlier.clear();
-    }
-    for (const disks of [latest, earlier]) {
-      for (const disk of holders) disks.add(disk);
-      for (const disk of disks) if (!disk.files.has(partition)) disks.delete(disk);
-    }
-  }
-
-  #holdersOf(partition: number): Disk[] {
-    return this.#fleet.running.filter(({ server }) => server.partitions.holds(partition));
   }
 }

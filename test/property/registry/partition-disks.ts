@@ -1,0 +1,65 @@
+/** Says which disks are those of a partition. It reads the fleet's files and holders, and none of the groups. */
+
+import type { Disk, DiskFleet } from './disk-fleet.ts';
+
+/** The news of a change takes up to this time. */
+const newsMs = 1_000;
+
+export class PartitionDisks {
+  readonly #fleet: DiskFleet;
+  readonly #partition: number;
+  readonly #copies: number;
+  /** The disks from when the holders had last synced, and all had learnt that. */
+  #before = new Set<Disk>();
+  /** Those, and the disks that have held the partition since. */
+  #all = new Set<Disk>();
+  /** Without those that have been replaced, or have handed over. */
+  #after = new Set<Disk>();
+  #unsettledAt = 0;
+
+  constructor(fleet: DiskFleet, partition: number, copies: number) {
+    this.#fleet = fleet;
+    this.#partition = partition;
+    this.#copies = copies;
+  }
+
+  /** A partition that moves needs most of its old disks, most of its new ones, and most of both together. */
+  areMost(isThere: (disk: Disk) => boolean): boolean {
+    const missing = (disks: Set<Disk>): number => [...disks].filter((one) => !isThere(one)).length;
+    const sets = [this.#before, this.#after, this.#all];
+    // If several copies move at once, a minority of all disks can have confirmed a write by itself.
+    const haveEachWrite = missing(this.#all) <= this.#copies / 2;
+    return haveEachWrite && sets.every((disks) => missing(disks) < disks.size / 2);
+  }
+
+  update(): void {
+    const { time, changedAt, network, running } = this.#fleet;
+    const partition = this.#partition;
+    const holders = this.#fleet.holdersOf(partition);
+    const reachesHolders = ({ name }: Disk): boolean =>
+      holders.length > 0 && holders.every((one) => network.reach(name, one.name) !== undefined);
+    const hasSent = (disk: Disk): boolean =>
+      reachesHolders(disk) &&
+      disk.server?.claim?.unsynced.has(partition) === false &&
+      disk.server.partitions.stateOf(partition) !== 'handing-over';
+    const isLeaving = ({ server }: Disk): boolean =>
+      server?.instance.mode === 'draining' && server.claim?.restartMs === 0;
+    const hasHandedOver = (disk: Disk): boolean =>
+      disk.server?.partitions.stateOf(partition) === 'dormant' &&
+      hasSent(disk) &&
+      (isLeaving(disk) || holders.length >= this.#copies);
+    for (const disk of holders) for (const disks of [this.#all, this.#after]) disks.add(disk);
+    for (const disk of this.#after) {
+      if (!disk.files.has(partition) || hasHandedOver(disk)) this.#after.delete(disk);
+    }
+    const isHandingOver = running.some(
+      (disk) => disk.server.partitions.stateOf(partition) === 'handing-over',
+    );
+    const isSynced = holders.length > 0 && holders.every(hasSent) && !isHandingOver;
+    if (!isSynced) this.#unsettledAt = time.now();
+    else if (holders.length >= this.#copies) this.#after = new Set(holders);
+    if (time.now() - Math.max(changedAt, this.#unsettledAt) <= newsMs) return;
+    this.#before = new Set(this.#after);
+    this.#all = new Set(this.#after);
+  }
+}
