@@ -32,14 +32,14 @@ export interface NextGroup {
 }
 
 export function nextGroup(state: GroupState): NextGroup {
-  const { copies, former, unusableCount } = state;
+  const { copies, former, aliveCount, unusableCount } = state;
   const members = new Set([...state.holders, ...membersOf(stillNeeded(state))]);
   const candidates = membersOf([...former.filter(({ hasLeft }) => hasLeft), ...former]);
   // Holders that are critical or in maintenance get no `sync`, so they must not become a majority by themselves.
   for (const member of candidates) if (unusableCount > members.size / 2) members.add(member);
-  // An even group that is short of copies keeps one former holder, whose disk can break a tie.
+  // An even group that is short of holders keeps one former holder, whose disk can break a tie.
   const spare = candidates.concat(state.spare ?? []).find((member) => !members.has(member));
-  if (spare !== undefined && members.size % 2 === 0 && members.size < copies) members.add(spare);
+  if (spare !== undefined && members.size % 2 === 0 && aliveCount < copies) members.add(spare);
   return { members: [...members], spare: members.size === 1 ? spare : undefined };
 }
 

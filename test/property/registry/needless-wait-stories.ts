@@ -240,4 +240,22 @@ export const livenessStories: readonly QuorumStory[] = [
       ['remove', 282, settledMs],
     ],
   },
+  // A server that stops during a cut can break the tie that it leaves behind.
+  {
+    copies: 4,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [50, 50, 300],
+    steps: [
+      ['remove', 389, 12000],
+      ['remove', 395, 1200],
+      ['remove', 509, 0],
+      ['cut', 419, 1200],
+      ['add behind the cut', 324, settledMs],
+      ['start all', 255, settledMs],
+    ],
+    syncMs: 1000,
+    saveMs: 800,
+    startMs: 20000,
+  },
 ];
