@@ -52,7 +52,7 @@ export class DiskFleet {
     return this.disks.filter((disk): disk is Disk & { server: Server } => !!disk.server);
   }
 
-  holdersOf(partition: number): Disk[] {
+  holdersOf(partition: number): (Disk & { server: Server })[] {
     return this.running.filter(({ server }) => server.partitions.holds(partition));
   }
 

@@ -15,6 +15,8 @@ export class PartitionDisks {
   #all = new Set<Disk>();
   /** Without those that have been replaced, or have handed over. */
   #after = new Set<Disk>();
+  /** All disks, as of when each last held the partition. One that fails during a move does not learn of its end. */
+  readonly #knownTo = new Map<Disk, Set<Disk>>();
   #unsettledAt = 0;
 
   constructor(fleet: DiskFleet, partition: number, copies: number) {
@@ -24,9 +26,11 @@ export class PartitionDisks {
   }
 
   /** A partition that moves needs most of its old disks, most of its new ones, and most of both together. */
-  areMost(isThere: (disk: Disk) => boolean): boolean {
+  areMost(isReached: (disk: Disk) => boolean): boolean {
+    const isThere = (disk: Disk): boolean => isReached(disk) && disk.files.has(this.#partition);
     const missing = (disks: Set<Disk>): number => [...disks].filter((one) => !isThere(one)).length;
-    const sets = [this.#before, this.#after, this.#all];
+    const known = [...this.#after].filter(isThere).map((disk) => this.#knownTo.get(disk)!);
+    const sets = [this.#before, this.#after, this.#all, ...known];
     // If several copies move at once, a minority of all disks can have confirmed a write by itself.
     const haveEachWrite = missing(this.#all) <= this.#copies / 2;
     return haveEachWrite && sets.every((disks) => missing(disks) < disks.size / 2);
@@ -49,6 +53,7 @@ export class PartitionDisks {
       hasSent(disk) &&
       (isLeaving(disk) || holders.length >= this.#copies);
     for (const disk of holders) for (const disks of [this.#all, this.#after]) disks.add(disk);
+    for (const disk of holders) this.#knownTo.set(disk, new Set(this.#all));
     for (const disk of this.#after) {
       if (!disk.files.has(partition) || hasHandedOver(disk)) this.#after.delete(disk);
     }

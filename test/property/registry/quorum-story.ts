@@ -1,5 +1,6 @@
 /** Plays faults on a fleet with disks, and notes each stale read and each partition that waits without need. */
 
+import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
 import type { Server } from '../../unit/registry/partitions/world.ts';
 import { DiskFleet } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
@@ -223,6 +224,20 @@ class Stage {
       const { length } = this.#fleet.holdersOf(partition);
       if (length < needed)
         this.outcome.needlessWaits.push(`at the end, partition ${partition} has ${length} holders`);
+      else if (length >= this.#story.copies) this.#demandPlainQuorum(partition);
+    }
+  }
+
+  /** A disk that is remembered without need, or a precaution that has not ended, would make the next fault an outage. */
+  #demandPlainQuorum(partition: number): void {
+    const { copies } = this.#story;
+    for (const { name, note, server } of this.#fleet.holdersOf(partition)) {
+      const size = parseNote('note', note).groups.get(partition)?.length;
+      const quorum = server.partitions.quorumOf(partition);
+      if (size === copies && quorum === Math.floor(copies / 2) + 1) continue;
+      this.outcome.needlessWaits.push(
+        `at the end, ${name} needs ${quorum} of ${size} disks for partition ${partition}`,
+      );
     }
   }
 
