@@ -1,20 +1,28 @@
 /**
  * In a new cluster, several owners may start a partition before they hear of each other. The group of each is then only a
- * part of the holders, and a majority of it proves nothing.
+ * part of the holders, and a majority of it proves nothing. So a copy is _unconfirmed_ until the others have joined it.
  */
 
 import { noticeMs } from './arrivals.ts';
+import type { PartitionView } from './partition-view.ts';
+import type { Peer } from './peers.ts';
+import type { Layout } from './placement.ts';
 
-export interface FirstCopiesOptions {
-  readonly copies: number;
+export interface FirstCopiesOptions extends Layout {
+  readonly view: PartitionView;
   readonly clock: { now(): number };
+  /** Set after a restart during the creation. Any of them may have been an owner. */
+  readonly founders: readonly string[] | undefined;
   /** The group of a whole copy. */
-  groupOf(partition: number): readonly string[] | undefined;
+  readonly groupOf: (partition: number) => readonly string[] | undefined;
 }
 
 export class FirstCopies {
   readonly #options: FirstCopiesOptions;
   readonly #unconfirmed = new Set<number>();
+  /** The _starters_ of each partition: its owners, and the former ones that are not known to have given it up. */
+  #starters: (readonly string[])[] = [];
+  #listed = new Map<string, Peer>();
   #youngUntil = -Infinity;
 
   constructor(options: FirstCopiesOptions) {
@@ -26,30 +34,77 @@ export class FirstCopies {
     return this.#options.clock.now() < this.#youngUntil;
   }
 
-  /** Most of `copies`. */
-  get quorum(): number {
-    return Math.floor(this.#options.copies / 2) + 1;
-  }
-
-  /** The copies from the creation whose groups have never reached `quorum`. Any other founder may have gone on without them. */
+  /** The copies from the creation that other founders may have gone on without. */
   get unconfirmed(): ReadonlySet<number> {
     return this.#unconfirmed;
   }
 
+  /** The least quorum of a holder. */
+  quorumOf(partition: number): number {
+    const { copies, groupOf } = this.#options;
+    if (!this.#unconfirmed.has(partition)) return this.isYoung ? majorityOf(copies) : 0;
+    const all = new Set([...(groupOf(partition) ?? []), ...this.#startersOf(partition)]);
+    return majorityOf(Math.max(copies, all.size));
+  }
+
+  /** The starters that are not listed, if they are so many that they may be serving the partition behind a cut. */
+  rivalsOf(partition: number): readonly string[] {
+    const { copies } = this.#options;
+    const lost = this.#startersOf(partition).filter((member) => !this.#listed.has(member));
+    // With one or two copies, waiting would let any crash end the creation.
+    return copies > 2 && lost.length >= copies / 2 ? lost : [];
+  }
+
   /** Notes a copy that was made while the cluster was young. */
   add(partition: number): void {
-    if (this.#isSmall(partition)) this.#unconfirmed.add(partition);
+    if (this.#isUnsure(partition)) this.#unconfirmed.add(partition);
   }
 
+  /** Lets a copy go on without the other founders. */
+  confirm(partition: number): void {
+    this.#unconfirmed.delete(partition);
+  }
+
+  /** Begins a review. */
   update(isClusterOld: boolean): void {
     if (!isClusterOld) this.#youngUntil = this.#options.clock.now() + noticeMs;
+    if (this.isYoung || this.#unconfirmed.size > 0) this.#followOwners();
+    for (const partition of this.#unconfirmed) this.review(partition);
   }
 
-  groupChanged(partition: number): void {
-    if (!this.#isSmall(partition)) this.#unconfirmed.delete(partition);
+  review(partition: number): void {
+    if (this.#unconfirmed.has(partition) && !this.#isUnsure(partition)) this.confirm(partition);
   }
 
-  #isSmall(partition: number): boolean {
-    return (this.#options.groupOf(partition)?.length ?? Infinity) < this.quorum;
+  #followOwners(): void {
+    const { view, count, founders = [] } = this.#options;
+    this.#listed = new Map(view.holders.peers.values().map((peer) => [peer.member, peer]));
+    this.#starters = Array.from({ length: count }, (_, partition) => {
+      const owners = (view.assignment.owners[partition] ?? []).map(({ peer }) => peer.member);
+      const mayStillStart = (member: string): boolean =>
+        this.#listed.get(member)?.claim.wanted.has(partition) ?? !view.leaverOf(member);
+      const earlier = this.#starters[partition] ?? founders;
+      return [...owners, ...earlier.filter((one) => !owners.includes(one) && mayStillStart(one))];
+    });
   }
+
+  #startersOf(partition: number): readonly string[] {
+    return this.#starters[partition] ?? [];
+  }
+
+  #isUnsure(partition: number): boolean {
+    const group = this.#options.groupOf(partition);
+    if (group === undefined) return false;
+    const isOutside = (member: string): boolean =>
+      this.#listed.has(member) && !group.includes(member);
+    return (
+      majorityOf(group.length) < majorityOf(this.#options.copies) ||
+      this.#startersOf(partition).some(isOutside) ||
+      this.rivalsOf(partition).length > 0
+    );
+  }
+}
+
+function majorityOf(size: number): number {
+  return Math.floor(size / 2) + 1;
 }

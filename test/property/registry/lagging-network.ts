@@ -23,6 +23,10 @@ export class LaggingNetwork {
     this.#time = time;
   }
 
+  get isCut(): boolean {
+    return this.#behindCut.length > 0;
+  }
+
   /** The running server of this name, if `from` reaches it. */
   reach(from: string, name: string): Server | undefined {
     const isNear = this.#behindCut.includes(from) === this.#behindCut.includes(name);
@@ -63,7 +67,7 @@ export class LaggingNetwork {
 
   /** Lets a server that has yet to start do so behind the cut, if there is one. */
   putBehindCut(name: string): void {
-    if (this.#behindCut.length > 0) this.#behindCut = [...this.#behindCut, name];
+    if (this.isCut) this.#behindCut = [...this.#behindCut, name];
   }
 
   /** Gossip says that a server is back before its new record arrives. */

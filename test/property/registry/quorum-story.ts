@@ -69,6 +69,7 @@ class Stage {
   readonly #confirmed = all.map((): number[] => []);
   readonly #disksOf: readonly PartitionDisks[];
   #step = 'the start';
+  #isCreated = false;
 
   constructor(story: QuorumStory) {
     this.#story = story;
@@ -99,7 +100,9 @@ class Stage {
   async #act(action: Step[0], pick: number): Promise<void> {
     const fleet = this.#fleet;
     const { running } = fleet;
-    const down = fleet.disks.filter(({ server }) => server === undefined);
+    // The manual's exception: an unused disk that starts while a cut divides a new cluster.
+    const mayStartUnused = this.#isCreated || !fleet.network.isCut;
+    const down = fleet.disks.filter(({ server, note }) => !server && (note || mayStartUnused));
     const [up, off] = [running[pick % running.length], down[pick % down.length]];
     switch (action) {
       case 'crash':
@@ -144,7 +147,8 @@ class Stage {
         // The manual's exception: as many unused disks as `copies` that meet alone.
         const unused = fleet.disks.filter(({ note }) => note === undefined).length;
         if (unused + 1 >= this.#story.copies || fleet.disks.length >= disksMax) return;
-        return fleet.add({ isBehindCut: action !== 'add' });
+        if (mayStartUnused) await fleet.add({ isBehindCut: action !== 'add' });
+        return;
       }
       default:
         return action satisfies never;
@@ -252,6 +256,9 @@ class Stage {
       const tickMs = Math.min(ms - passed, 50 + passed / 3);
       await this.#fleet.time.run(tickMs);
       passed += tickMs;
+      this.#isCreated ||=
+        !this.#fleet.network.isCut &&
+        all.every((one) => this.#fleet.holdersOf(one).length >= this.#story.copies);
       for (const partition of all) {
         this.#use(partition);
         this.#disksOf[partition]!.update();

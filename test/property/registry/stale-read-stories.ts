@@ -116,6 +116,7 @@ export const safetyStories: readonly QuorumStory[] = [
   },
   // Two lone holders of different groups are no quorum.
   {
+    omitsAsked: true,
     copies: 3,
     spare: 2,
     copyMs: 50,
@@ -159,6 +160,7 @@ export const safetyStories: readonly QuorumStory[] = [
   },
   // A copy does not resume on the old record of a server that has just returned.
   {
+    omitsAsked: true,
     copies: 3,
     spare: 3,
     copyMs: 50,
@@ -442,5 +444,42 @@ export const safetyStories: readonly QuorumStory[] = [
       ['add', 6, settledMs],
     ],
     startMs: 20000,
+  },
+  // A cut during the creation does not let both sides serve.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [1, 1],
+    detectionMs: 8000,
+    steps: [['cut', 145, settledMs]],
+    opensMs: [2500, 2500, 2500, 10, 5000],
+    startMs: 300,
+  },
+  // A first copy needs most of all who start the partition, also of former owners.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['add behind the cut', 318, 4000],
+      ['cut', 325, 4000],
+    ],
+    opensMs: [5000, 5000, 10, 10],
+    startMs: 300,
+  },
+  // A first copy that hands over behind a cut gives its heir no majority.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2500,
+    lagsMs: [1],
+    steps: [
+      ['cut', 302, 1000],
+      ['remove', 158, settledMs],
+    ],
+    opensMs: [5000, 5000, 10, 10],
+    startMs: 300,
   },
 ];

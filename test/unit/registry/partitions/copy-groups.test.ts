@@ -269,17 +269,57 @@ it.each([
   },
 );
 
-it('a first copy remembers the founders until it has heard of most of the others', async () => {
+it('a first copy remembers the founders until the other owners have joined it', async () => {
   let note = '';
   const own = { stored: [], saveNote: (text: string) => (note = text) };
   const first = { copies: 3, see: 'a wanted, b wanted', own };
   await play([first]);
   expect(parseNote('note', note).founders?.map(nodeOfMember)).toEqual(['a', 'b', 'me']);
   await play([first, { see: 'a held, b wanted' }]);
+  expect(parseNote('note', note).founders).toHaveLength(3);
+  await play([first, { see: 'a held, b held' }]);
   expect(parseNote('note', note).founders).toBeUndefined();
 });
 
 const giveUp: Step = { act: ({ partitions }) => void partitions.giveUp() };
+
+describe.each(['works', 'hangs'] as const)('if the first acquire %s', (acquire) => {
+  const first: Step = { copies: 3, see: 'a wanted, b wanted', own: { stored: [] }, acquire };
+  const alone: Step = { see: '', acquire: 'works', ms: 60_000 };
+
+  it('a founder that loses both other owners waits, and names them', async () => {
+    const { server } = await play([first, alone]);
+    expect(server.partitions.holds(0)).toBe(false);
+    expect([...server.claim!.awaited.keys()].sort()).toEqual(['a', 'b']);
+  });
+
+  it.each<[string, Step]>([
+    ['they return', { see: 'a wanted, b wanted' }],
+    ['other servers have taken over from them', { see: 'c held enough, d held enough' }],
+    ['the partition is given up', giveUp],
+  ])('that wait ends for good when %s', async (_, step) => {
+    const { server, outcome } = await play([first, alone, { ...step, ms: 10_000 }, { ms: 60_000 }]);
+    expect([server.partitions.holds(0), outcome]).toEqual([true, 'held (held):']);
+  });
+
+  it.each<[string, ...Step[]]>([
+    ['loses one owner', first, { see: 'a wanted' }],
+    ['sees both leave', first, { see: 'a draining, b draining' }, { see: '' }],
+    ['has two copies', { ...first, copies: 2, see: 'a wanted' }, { see: '' }],
+    [
+      'keeps its data in memory',
+      {
+        ...first,
+        own: { stored: false, startEmpty: 'if-new', note: undefined, saveNote: undefined },
+      },
+      { see: '' },
+    ],
+  ])('a founder that %s goes on', async (_, ...steps) => {
+    const { server } = await play([...steps, { ms: 60_000 }]);
+    expect(server.partitions.stateOf(0)).toBe(acquire === 'works' ? 'held' : 'acquiring');
+    expect(server.claim!.awaited.size).toBe(0);
+  });
+});
 
 it.each<[string, Step, ...Step[]]>([
   ['has been given up on a server that was alone', { see: '' }, giveUp],
@@ -311,7 +351,7 @@ describe('after a restart, a first copy that has heard of no other', () => {
 
   it.each([
     [500, 3],
-    [2_000, 1],
+    [2_000, 2],
   ])(
     'needs all copies for a quorum, until they could sync: after %i ms, %i',
     async (ms, quorum) => {
