@@ -42,17 +42,15 @@ export class FirstCopies {
   /** The least quorum of a holder. */
   quorumOf(partition: number): number {
     const { copies, groupOf } = this.#options;
-    if (!this.#unconfirmed.has(partition)) return this.isYoung ? majorityOf(copies) : 0;
+    const least = this.isYoung ? majorityOf(copies) : 0;
+    if (!this.#unconfirmed.has(partition)) return least;
     const all = new Set([...(groupOf(partition) ?? []), ...this.#startersOf(partition)]);
-    return majorityOf(Math.max(copies, all.size));
+    return Math.max(least, majorityOf(all.size));
   }
 
   /** The starters that are not listed, if they are so many that they may be serving the partition behind a cut. */
   rivalsOf(partition: number): readonly string[] {
-    const { copies } = this.#options;
-    const lost = this.#startersOf(partition).filter((member) => !this.#listed.has(member));
-    // With one or two copies, waiting would let any crash end the creation.
-    return copies > 2 && lost.length >= copies / 2 ? lost : [];
+    return this.#unconfirmed.has(partition) ? this.#lostStartersOf(partition) : [];
   }
 
   /** Notes a copy that was made while the cluster was young. */
@@ -92,6 +90,13 @@ export class FirstCopies {
     return this.#starters[partition] ?? [];
   }
 
+  #lostStartersOf(partition: number): readonly string[] {
+    const { copies } = this.#options;
+    const lost = this.#startersOf(partition).filter((member) => !this.#listed.has(member));
+    // With one or two copies, waiting would let any crash end the creation.
+    return copies > 2 && lost.length >= copies / 2 ? lost : [];
+  }
+
   #isUnsure(partition: number): boolean {
     const group = this.#options.groupOf(partition);
     if (group === undefined) return false;
@@ -100,7 +105,7 @@ export class FirstCopies {
     return (
       majorityOf(group.length) < majorityOf(this.#options.copies) ||
       this.#startersOf(partition).some(isOutside) ||
-      this.rivalsOf(partition).length > 0
+      this.#lostStartersOf(partition).length > 0
     );
   }
 }

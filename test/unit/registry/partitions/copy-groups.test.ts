@@ -283,42 +283,16 @@ it('a first copy remembers the founders until the other owners have joined it', 
 
 const giveUp: Step = { act: ({ partitions }) => void partitions.giveUp() };
 
-describe.each(['works', 'hangs'] as const)('if the first acquire %s', (acquire) => {
-  const first: Step = { copies: 3, see: 'a wanted, b wanted', own: { stored: [] }, acquire };
-  const alone: Step = { see: '', acquire: 'works', ms: 60_000 };
-
-  it('a founder that loses both other owners waits, and names them', async () => {
-    const { server } = await play([first, alone]);
-    expect(server.partitions.holds(0)).toBe(false);
-    expect([...server.claim!.awaited.keys()].sort()).toEqual(['a', 'b']);
-  });
-
-  it.each<[string, Step]>([
-    ['they return', { see: 'a wanted, b wanted' }],
-    ['other servers have taken over from them', { see: 'c held enough, d held enough' }],
-    ['the partition is given up', giveUp],
-  ])('that wait ends for good when %s', async (_, step) => {
-    const { server, outcome } = await play([first, alone, { ...step, ms: 10_000 }, { ms: 60_000 }]);
-    expect([server.partitions.holds(0), outcome]).toEqual([true, 'held (held):']);
-  });
-
-  it.each<[string, ...Step[]]>([
-    ['loses one owner', first, { see: 'a wanted' }],
-    ['sees both leave', first, { see: 'a draining, b draining' }, { see: '' }],
-    ['has two copies', { ...first, copies: 2, see: 'a wanted' }, { see: '' }],
-    [
-      'keeps its data in memory',
-      {
-        ...first,
-        own: { stored: false, startEmpty: 'if-new', note: undefined, saveNote: undefined },
-      },
-      { see: '' },
-    ],
-  ])('a founder that %s goes on', async (_, ...steps) => {
-    const { server } = await play([...steps, { ms: 60_000 }]);
-    expect(server.partitions.stateOf(0)).toBe(acquire === 'works' ? 'held' : 'acquiring');
-    expect(server.claim!.awaited.size).toBe(0);
-  });
+it('a founder with data in memory goes on creating without the other owners', async () => {
+  const own = {
+    stored: false,
+    startEmpty: 'if-new',
+    note: undefined,
+    saveNote: undefined,
+  } as const;
+  const first = { copies: 3, see: 'a wanted, b wanted', own, acquire: 'fails' } as const;
+  const { server } = await play([first, { see: '', acquire: 'works', ms: 60_000 }]);
+  expect(server.partitions.holds(0)).toBe(true);
 });
 
 it.each<[string, Step, ...Step[]]>([
@@ -395,4 +369,91 @@ it.each([
 it.for(['a,b', [{ node: 'a' }]])('quorumOf refuses %j as the list of nodes', async (asked) => {
   const { server } = await play([{ copies: 3, see: 'a held, b held' }]);
   expect(() => server.partitions.quorumOf(0, asked as never)).toThrow('array of strings');
+});
+
+describe('beside holders that have a group of four,', () => {
+  it.each([
+    ['a held minority moving, b held minority moving', 60_000, 'wanted'],
+    ['a held minority moving, b held minority moving, c held minority moving', 500, 'held'],
+    ['a held enough moving, b held enough moving', 500, 'held'],
+    ['a held enough moving', 4_000, 'wanted'],
+    ['a held enough moving', 6_000, 'held'],
+  ])('a new copy that sees "%s" is, after %i ms, %s', async (see, ms, state) => {
+    const weightless = see.replace('c held', 'c held weightless');
+    const { server } = await play([{ copies: 3, see: weightless, own: { stored: [] }, ms }]);
+    expect(server.partitions.stateOf(0)).toBe(state);
+  });
+});
+
+it('a large group does not make a copy publish its other groups, which are served', async () => {
+  const [served, large] = [membersWith(['a', 'b']), membersWith(['u', 'v', 'w', 'x', 'y'])];
+  const groups = new Map([served, large].entries());
+  const note = encodeNote({ member: served.at(-1), count: 8, founders: undefined, groups });
+  const see = 'a held minority count8, b held minority count8';
+  const { server } = await play([{ copies: 3, count: 8, see, own: { stored: [0, 1], note } }]);
+  expect(server.claim).toMatchObject({ held: [0], largestGroup: 6, enough: new Set([0]) });
+  expect(server.claim?.groups.size).toBe(0);
+});
+
+describe('a first copy', () => {
+  const first: Step = { copies: 3, see: 'a wanted, b wanted', own: { stored: [] } };
+
+  it.each([
+    ['a wanted weightless, b wanted weightless', 3],
+    ['a weightless, b weightless', 2],
+  ])('whose first owners are displaced as "%s" needs %i answers', async (former, quorum) => {
+    const { server } = await play([first, { see: `${former}, c held, d held` }]);
+    expect(server.partitions.quorumOf(0)).toBe(quorum);
+  });
+
+  it('forgets the founders when a displaced owner no longer wants the partition', async () => {
+    let note = '';
+    await play([
+      { ...first, own: { stored: [], saveNote: (text: string) => (note = text) } },
+      { see: 'a held, b wanted weightless, c held' },
+      { see: 'a held, b weightless, c held' },
+    ]);
+    expect(parseNote('note', note).founders).toBeUndefined();
+  });
+
+  it('also waits for owners that came after the founders', async () => {
+    const founders = 'a weightless, b weightless';
+    const { outcome, server } = await play([
+      first,
+      { see: `${founders}, c wanted, d wanted` },
+      { see: founders },
+      { ms: 60_000 },
+    ]);
+    expect(outcome).toBe('acquiring (stored wanted):');
+    expect([...server.claim!.awaited.keys()].sort()).toEqual(['c', 'd']);
+  });
+
+  const founded = { member: membersWith([])[0], count: 1, founders: membersWith(['a', 'b', 'c']) };
+  const uncreated = { stored: [], note: encodeNote({ ...founded, groups: new Map() }) };
+
+  it.each([
+    ['b draining', true],
+    ['b draining stored', false],
+  ])('resumes without a founder that has left as "%s": %s', async (leaver, resumes) => {
+    const note = encodeNote({ ...founded, groups: new Map([[0, membersWith([])]]) });
+    const before = { copies: 3, see: `a stored, ${leaver}`, own: { note } };
+    const { server } = await play([before, { see: 'a stored' }, { see: 'a stored, c stored' }]);
+    expect(server.partitions.holds(0)).toBe(resumes);
+  });
+
+  it('does not serve after a restart, if a new server takes the cluster for new', async () => {
+    const { server } = await play([{ copies: 3, see: 'x new wanted', own: uncreated }]);
+    expect(server.partitions.holds(0)).toBe(false);
+  });
+
+  it('serves after a restart without the founders, if it is given up once', async () => {
+    const { server } = await play([{ copies: 3, see: '', own: uncreated }, giveUp]);
+    expect(server.partitions.holds(0)).toBe(true);
+  });
+
+  it('that has met three of four copies needs all founders after a restart', async () => {
+    const note = encodeNote({ ...founded, groups: new Map([[0, membersWith(['a', 'b'])]]) });
+    const { server } = await play([{ copies: 4, see: 'a stored remembering', own: { note } }]);
+    expect(server.partitions.holds(0)).toBe(false);
+  });
 });
