@@ -110,6 +110,7 @@ it('an heir that fails after the hand-over stays in the group', async () => {
 
 it.each<[Step, quorum: number]>([
   [{ sync: 'hangs' }, 3],
+  [{ ms: 500 }, 3],
   [{}, 2],
 ])(
   'a copy that has missed a hand-over in maintenance needs all answers until it is synced: %j',
@@ -447,8 +448,8 @@ describe('a first copy', () => {
   });
 
   it('serves after a restart without the founders, if it is given up once', async () => {
-    const { server } = await play([{ copies: 3, see: '', own: uncreated }, giveUp]);
-    expect(server.partitions.holds(0)).toBe(true);
+    const { outcome } = await play([{ copies: 3, see: '', own: uncreated }, giveUp]);
+    expect(outcome).toBe('held (held): acquire lost');
   });
 
   it('that has met three of four copies needs all founders after a restart', async () => {
@@ -456,4 +457,39 @@ describe('a first copy', () => {
     const { server } = await play([{ copies: 4, see: 'a stored remembering', own: { note } }]);
     expect(server.partitions.holds(0)).toBe(false);
   });
+});
+
+it('a holder does not count on suspected members, and so publishes its group', async () => {
+  const { server } = await play([
+    { copies: 3, see: 'a held, b held', own: { stored: [] } },
+    { see: 'a held suspect, b held suspect' },
+  ]);
+  expect([server.claim?.enough?.size, server.claim?.groups.size]).toEqual([0, 2]);
+});
+
+it('less than half of a group is no source, even if the others have synced', async () => {
+  const see = 'a held minority withBCAndE, x held, b stored weightless, c stored weightless';
+  const { server } = await play([{ copies: 3, see, own: { stored: [] }, ms: 6_000 }]);
+  expect(server.partitions.stateOf(0)).toBe('wanted');
+});
+
+it.each<[string, group: string, Step, ...Step[]]>([
+  [
+    'keeps its group if its last sync reaches only holders that stop too',
+    'a b me',
+    { see: 'a held draining, b held draining', self: { mode: 'draining' } },
+  ],
+  [
+    'has only its new heirs after a second hand-over',
+    'a me',
+    { see: 'a held, b held' },
+    { self: { mode: 'draining' } },
+    { self: { mode: 'serving' } },
+    { self: { mode: 'draining' }, see: 'a held, b held draining' },
+  ],
+])('a copy %s', async (_, group, first, ...steps) => {
+  let note = noteWith('a', 'b');
+  const own = { note, saveNote: (text: string) => (note = text) };
+  await play([{ ...first, copies: 3, own }, ...steps]);
+  expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember).join(' ')).toBe(group);
 });
