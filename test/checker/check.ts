@@ -2,7 +2,6 @@
 
 import { errorMessage } from '../../src/utils/error-message.ts';
 import { Dice } from '../../stress/support/random.ts';
-import { disposing } from './disposing.ts';
 import { drawScript, formatScript, shrinkScript } from './script.ts';
 import type { Step } from './script.ts';
 import { instancesOf } from './subject.ts';
@@ -42,16 +41,17 @@ export async function check(name: string, options: CheckOptions): Promise<Outcom
   if (subject === undefined) throw new Error(`there is no subject '${name}'`);
   const { seed, isQuick = false, shrinkMs = 0 } = options;
   const quietMs = isQuick ? 0 : 1.25 * subject.ttlMs;
-  const { failed, ...outcome } = await disposing(new Trial(subject), (trial) =>
-    playRounds(trial, dealer(subject, options), options.durationMs, quietMs),
-  );
+  const play = async () => {
+    await using trial = new Trial(subject);
+    return await playRounds(trial, dealer(subject, options), options.durationMs, quietMs);
+  };
+  const { failed, ...outcome } = await play();
   if (failed === undefined) return outcome;
   const shrinkUntil = performance.now() + shrinkMs;
   const script = await shrinkScript(failed, async (steps) => {
     if (performance.now() >= shrinkUntil) return undefined;
-    const violations = await disposing(new Trial(subject), (trial) =>
-      violationsOf(trial, steps, quietMs),
-    );
+    await using trial = new Trial(subject);
+    const violations = await violationsOf(trial, steps, quietMs);
     return violations.length > 0;
   });
   const failure = [

@@ -7,7 +7,6 @@ import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent, FolkmootAgentOptions } from '../../support/agents/folkmoot-agent.ts';
 import { TcpGate } from '../../support/network/tcp-gate.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { disposing } from '../disposing.ts';
 import type { View } from '../history.ts';
 import { viewOf } from '../program.mjs';
 import type { Repair, Witness } from '../subject.ts';
@@ -43,8 +42,8 @@ export class GatedAgent {
 
   /** What a new observer of it finds. */
   async view(): Promise<View> {
-    const observer = await createObserver({ address: this.address, logger: false });
-    return disposing(observer, ({ registry }) => viewOf(registry));
+    await using observer = await createObserver({ address: this.address, logger: false });
+    return viewOf(observer.registry);
   }
 
   async cut(): Promise<Repair> {

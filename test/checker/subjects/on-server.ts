@@ -15,7 +15,6 @@ import type { ServerWorld } from '../../support/servers/server-worlds.ts';
 import type { TcpGate } from '../../support/network/tcp-gate.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { disposing } from '../disposing.ts';
 import type { View } from '../history.ts';
 import { ownerOf, viewOf } from '../program.mjs';
 import { instancesOf, pauseChild } from '../subject.ts';
@@ -75,10 +74,8 @@ export class ServerStage<Server extends Operated> implements Stage {
 
   async inspect(): Promise<Record<string, View>> {
     const access = this.server.access([this.#newcomers.gate.port]);
-    const view = await disposing(
-      await this.#newcomers.open('newcomer', { ttlMs, ...access }),
-      viewOf,
-    );
+    await using newcomer = await this.#newcomers.open('newcomer', { ttlMs, ...access });
+    const view = viewOf(newcomer);
     const others = (await this.server.portsForOthers()).map((port) => ({ port, isStale: false }));
     return {
       'a new reader': view,
@@ -88,13 +85,12 @@ export class ServerStage<Server extends Operated> implements Stage {
 
   /** Starts a registry whose TTL is so long that one attempt at the silent server would outlast the start. */
   async startBehindSilentServer(): Promise<void> {
-    await disposing(await startMuteServer(), async ({ port }) => {
-      const access = this.server.access([port, this.#newcomers.gate.port]);
-      await this.#newcomers.open('newcomer', { ttlMs: 60_000, ...access }).then(
-        (registry) => registry.close(),
-        (error: unknown) => this.#witness.violated(`a registry did not start: ${String(error)}`),
-      );
-    });
+    await using mute = await startMuteServer();
+    const access = this.server.access([mute.port, this.#newcomers.gate.port]);
+    await this.#newcomers.open('newcomer', { ttlMs: 60_000, ...access }).then(
+      (registry) => registry.close(),
+      (error: unknown) => this.#witness.violated(`a registry did not start: ${String(error)}`),
+    );
   }
 
   /** Leads each registry through a proxy that answers every second request with 429. */

@@ -4,7 +4,6 @@ import { zooKeeperWorld } from '../../support/servers/server-worlds.ts';
 import type { ServerWorld } from '../../support/servers/server-worlds.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../../support/servers/zookeeper-server.ts';
-import { disposing } from '../disposing.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
 import type { Operated } from './on-server.ts';
@@ -88,10 +87,10 @@ class OperatedZooKeeper implements Operated {
 
   /** A server that has just started listens before it opens sessions. */
   async #inShell<T>(use: (shell: ZooKeeperShell) => Promise<T>): Promise<T> {
-    const shell = await waitFor(() => ZooKeeperShell.open(this.#server.port), {
+    await using shell = await waitFor(() => ZooKeeperShell.open(this.#server.port), {
       deadlineMs: 60_000,
     });
-    return disposing(shell, use);
+    return await use(shell);
   }
 }
 

@@ -7,8 +7,9 @@ import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
 import { play } from '../../unit/registry/partitions/scene.ts';
 import { livenessStories } from './needless-wait-stories.ts';
+import { newClusterStories } from './new-cluster-stories.ts';
 import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
-import type { Outcome, QuorumStory } from './quorum-story.ts';
+import type { Outcome, QuorumStory, Step } from './quorum-story.ts';
 import { safetyStories } from './stale-read-stories.ts';
 
 const step = fc.tuple(
@@ -24,14 +25,31 @@ const fields = {
   detectionMs: fc.constantFrom(5_000, 8_000),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 };
+const slowDisks = {
+  syncMs: fc.constantFrom(100, 1_000, 2_500),
+  saveMs: fc.constantFrom(10, 10, 800),
+};
+const stepOf = (some: Step[0][], waitsMs: number[]) =>
+  fc.tuple(fc.constantFrom(...some), fc.nat(511), fc.constantFrom(...waitsMs));
+const newcomer = stepOf(['add', 'add behind the cut', 'start all'], [0, 300, settledMs]);
+const move = stepOf(['add', 'remove'], [0, 1_200, 2_700]);
+const anyFaults = fc.record(fields);
+// Single steps would rarely line up like this.
+const cutDuringMove = fc.record({
+  ...fields,
+  ...slowDisks,
+  startMs: fc.constant(20_000),
+  steps: fc.tuple(move, move, stepOf(['cut'], [300, 1_200]), newcomer, newcomer, newcomer),
+});
+const faultsDuringCreation = fc.record({
+  ...fields,
+  startMs: fc.constantFrom(30, 150, 300),
+  opensMs: fc.array(fc.constantFrom(10, 10, 2_500, 5_000), { minLength: 1, maxLength: 5 }),
+});
 const stories = {
-  // Faults also strike during the creation. After those, a partition may wait for every founder.
-  staleReads: fc.record({
-    ...fields,
-    startMs: fc.constantFrom(8_000, 8_000, 8_000, 150, 300),
-    opensMs: fc.array(fc.constantFrom(10, 10, 10, 5_000), { minLength: 1, maxLength: 5 }),
-  }),
-  needlessWaits: fc.record(fields),
+  staleReads: fc.oneof(anyFaults, anyFaults, cutDuringMove, faultsDuringCreation),
+  // After a fault during the creation, a partition may wait for every founder.
+  needlessWaits: fc.oneof(anyFaults, anyFaults, anyFaults, cutDuringMove),
 };
 
 // The back-off of the calls has jitter.
@@ -58,7 +76,10 @@ async function assertNone(
 
 describe('under crashes, power losses, cuts, new names, planned restarts, and added and removed servers', () => {
   it('no read of a partition succeeds without a record that was confirmed before it began', async () => {
-    const { reads, failedReads } = await assertNone('staleReads', safetyStories);
+    const { reads, failedReads } = await assertNone('staleReads', [
+      ...safetyStories,
+      ...newClusterStories,
+    ]);
     expectOverall(() => expect([reads > failedReads, failedReads > 0]).toEqual([true, true]));
   });
 

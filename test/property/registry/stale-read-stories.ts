@@ -315,21 +315,6 @@ export const safetyStories: readonly QuorumStory[] = [
       ['remove', 60, 12_000],
     ],
   },
-  // In a new cluster, a quorum has most of `copies`.
-  { copies: 5, spare: 1, copyMs: 50, lagsMs: [300, 1], startMs: 150, steps: [['crash', 1, 1_000]] },
-  // A first copy that has not heard of the others resumes only beside all founders.
-  {
-    copies: 5,
-    spare: 2,
-    copyMs: 2_500,
-    lagsMs: [300, 50],
-    startMs: 150,
-    steps: [
-      ['power loss of all', 0, 12_000],
-      ['cut', 422, 4_000],
-      ['start all', 0, 30_000],
-    ],
-  },
   // Holders in maintenance do not become a majority when the others leave.
   {
     copies: 5,
@@ -428,58 +413,5 @@ export const safetyStories: readonly QuorumStory[] = [
       ['add', 502, settledMs],
     ],
     startMs: 20000,
-  },
-  // Nor from two holders of five, while two copies move.
-  {
-    copies: 3,
-    spare: 2,
-    copyMs: 2500,
-    lagsMs: [300],
-    detectionMs: 8000,
-    steps: [
-      ['add', 311, 1200],
-      ['add', 433, 2700],
-      ['cut', 347, 1200],
-      ['add', 2, 0],
-      ['add', 6, settledMs],
-    ],
-    startMs: 20000,
-  },
-  // A cut during the creation does not let both sides serve.
-  {
-    copies: 5,
-    spare: 1,
-    copyMs: 2500,
-    lagsMs: [1, 1],
-    detectionMs: 8000,
-    steps: [['cut', 145, settledMs]],
-    opensMs: [2500, 2500, 2500, 10, 5000],
-    startMs: 300,
-  },
-  // A first copy needs most of all who start the partition, also of former owners.
-  {
-    copies: 3,
-    spare: 0,
-    copyMs: 50,
-    lagsMs: [1],
-    steps: [
-      ['add behind the cut', 318, 4000],
-      ['cut', 325, 4000],
-    ],
-    opensMs: [5000, 5000, 10, 10],
-    startMs: 300,
-  },
-  // A first copy that hands over behind a cut gives its heir no majority.
-  {
-    copies: 3,
-    spare: 2,
-    copyMs: 2500,
-    lagsMs: [1],
-    steps: [
-      ['cut', 302, 1000],
-      ['remove', 158, settledMs],
-    ],
-    opensMs: [5000, 5000, 10, 10],
-    startMs: 300,
   },
 ];
