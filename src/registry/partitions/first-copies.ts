@@ -53,6 +53,12 @@ export class FirstCopies {
     return this.#unconfirmed.has(partition) ? this.#lostStartersOf(partition) : [];
   }
 
+  /** Whether most of a copy's group is less than most of `copies`. */
+  isSmall(partition: number): boolean {
+    const { copies, groupOf } = this.#options;
+    return majorityOf(groupOf(partition)?.length ?? copies) < majorityOf(copies);
+  }
+
   /** Notes a copy that was made while the cluster was young. */
   add(partition: number): void {
     if (this.#isUnsure(partition)) this.#unconfirmed.add(partition);
@@ -103,7 +109,7 @@ export class FirstCopies {
     const isOutside = (member: string): boolean =>
       this.#listed.has(member) && !group.includes(member);
     return (
-      majorityOf(group.length) < majorityOf(this.#options.copies) ||
+      this.isSmall(partition) ||
       this.#startersOf(partition).some(isOutside) ||
       this.#lostStartersOf(partition).length > 0
     );

@@ -94,6 +94,16 @@ describe('a first copy', () => {
     expect(parseNote('note', note).founders).toBeUndefined();
   });
 
+  it('that has met one of two others resumes beside it, without the founders that were no owners', async () => {
+    const { server } = await play([
+      { ...first, see: 'a wanted, b wanted, c weightless' },
+      { see: 'a held, b wanted, c weightless' },
+      { see: 'b wanted', ms: 60_000 },
+      { see: 'a stored remembering, b wanted' },
+    ]);
+    expect(server.partitions.holds(0)).toBe(true);
+  });
+
   it('also waits for owners that came after the founders', async () => {
     const founders = 'a weightless, b weightless';
     const { outcome, server } = await play([
