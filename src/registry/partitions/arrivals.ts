@@ -8,7 +8,7 @@ import type { Clock } from '../clock.ts';
 import type { Peer } from './peers.ts';
 
 /** A claim that has not been replaced in this time counts as current. */
-const refreshMs = 1_000;
+export const refreshMs = 1_000;
 /** In this time, an instance comes to suspect those that it no longer reaches, and lists those that are back. */
 export const noticeMs = 5_000;
 /** So many of the processes that have gone last are recognised if they return. */

@@ -3,23 +3,38 @@
  * holder that has missed a write can be most of the group. So each remembers the _senders_ whose `sync` it awaits.
  */
 
+import type { Clock } from '../clock.ts';
+import { refreshMs } from './arrivals.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 
 export class AwaitedSyncs {
   readonly #view: PartitionView;
+  readonly #clock: Clock;
   readonly #senders = new Map<number, Set<string>>();
+  /** For each copy that was made from a single holder, when that holder will have announced its `sync`. */
+  readonly #announcedAt = new Map<number, number>();
 
-  constructor(view: PartitionView) {
+  constructor(view: PartitionView, clock: Clock) {
     this.#view = view;
+    this.#clock = clock;
   }
 
   has(partition: number): boolean {
     return this.#senders.has(partition);
   }
 
-  begin(partition: number, senders: readonly string[]): void {
-    this.#senders.set(partition, new Set(senders));
+  /** Whether a copy may still await the only holder that it was made from. */
+  awaitsLoneSender(partition: number): boolean {
+    const announcedAt = this.#announcedAt.get(partition);
+    return announcedAt !== undefined && (this.has(partition) || this.#clock.now() < announcedAt);
+  }
+
+  /** `group` includes this disk. */
+  begin(partition: number, group: readonly string[]): void {
+    this.#senders.set(partition, new Set(group));
+    if (group.length === 2) this.#announcedAt.set(partition, this.#clock.now() + refreshMs);
+    else this.#announcedAt.delete(partition);
   }
 
   /** Forgets the senders that have finished. */

@@ -258,4 +258,18 @@ export const livenessStories: readonly QuorumStory[] = [
     saveMs: 800,
     startMs: 20000,
   },
+  // A copy that has missed a hand-over needs no more answers once it is synced.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2500,
+    lagsMs: [300, 300],
+    steps: [
+      ['start', 250, 300],
+      ['remove', 231, settledMs],
+      ['maintenance', 376, 4000],
+      ['start', 468, 12000],
+    ],
+    startMs: 20000,
+  },
 ];

@@ -8,6 +8,7 @@ import { expectOverall } from '../../support/runner/counterexample.ts';
 import { play } from '../../unit/registry/partitions/scene.ts';
 import { livenessStories } from './needless-wait-stories.ts';
 import { newClusterStories } from './new-cluster-stories.ts';
+import { newcomerStories } from './newcomer-stories.ts';
 import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
 import type { Outcome, QuorumStory, Step } from './quorum-story.ts';
 import { safetyStories } from './stale-read-stories.ts';
@@ -76,10 +77,8 @@ async function assertNone(
 
 describe('under crashes, power losses, cuts, new names, planned restarts, and added and removed servers', () => {
   it('no read of a partition succeeds without a record that was confirmed before it began', async () => {
-    const { reads, failedReads } = await assertNone('staleReads', [
-      ...safetyStories,
-      ...newClusterStories,
-    ]);
+    const examples = [...safetyStories, ...newcomerStories, ...newClusterStories];
+    const { reads, failedReads } = await assertNone('staleReads', examples);
     expectOverall(() => expect([reads > failedReads, failedReads > 0]).toEqual([true, true]));
   });
 

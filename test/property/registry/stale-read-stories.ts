@@ -399,19 +399,4 @@ export const safetyStories: readonly QuorumStory[] = [
       ['crash', 261, 4_000],
     ],
   },
-  // Servers that start on both sides of a cut do not copy from the halves of a group that moves.
-  {
-    copies: 3,
-    spare: 1,
-    copyMs: 2500,
-    lagsMs: [50, 50],
-    detectionMs: 8000,
-    steps: [
-      ['remove', 168, 2700],
-      ['cut', 508, 1200],
-      ['add behind the cut', 270, 0],
-      ['add', 502, settledMs],
-    ],
-    startMs: 20000,
-  },
 ];

@@ -355,3 +355,13 @@ it.each<[string, group: string, Step, ...Step[]]>([
   await play([{ ...first, copies: 3, own }, ...steps]);
   expect(parseNote('note', note).groups.get(0)?.map(nodeOfMember).join(' ')).toBe(group);
 });
+
+it.each<[Step, quorum: number]>([
+  [{ see: 'a held, b held', ms: 500 }, 3],
+  [{ see: 'a held unsynced, b held', ms: 10_000 }, 3],
+  [{ see: 'a held, b held', ms: 2_000 }, 2],
+])('a copy from a lone holder needs its answer until it has synced: %j', async (step, quorum) => {
+  const first = { copies: 3, see: 'a held enough old unsynced', own: { stored: [] }, ms: 100 };
+  const { server } = await play([first, step]);
+  expect(server.partitions.quorumOf(0)).toBe(quorum);
+});

@@ -1,0 +1,106 @@
+/** Servers start during a move or a cut. Each story has a stale read if one rule of the partitions is taken out. */
+
+import { settledMs } from './quorum-story.ts';
+import type { QuorumStory } from './quorum-story.ts';
+
+export const newcomerStories: readonly QuorumStory[] = [
+  // Servers that start on both sides of a cut do not copy from the halves of a group that moves.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [50, 50],
+    detectionMs: 8000,
+    steps: [
+      ['remove', 168, 2700],
+      ['cut', 508, 1200],
+      ['add behind the cut', 270, 0],
+      ['add', 502, settledMs],
+    ],
+    startMs: 20000,
+  },
+  // A single holder is no source, unless it says so.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 2500,
+    lagsMs: [300, 50, 1],
+    detectionMs: 8000,
+    steps: [
+      ['cut', 509, 300],
+      ['add', 442, 300],
+      ['add behind the cut', 506, settledMs],
+    ],
+    startMs: 20000,
+  },
+  // A new server does not copy at once from one of two holders whose other partitions move.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [300],
+    steps: [
+      ['add', 414, 2700],
+      ['heal', 451, 2700],
+      ['cut', 498, 300],
+      ['add', 300, 300],
+      ['add', 44, 300],
+      ['add', 505, 0],
+      ['add behind the cut', 5, 300],
+      ['add', 50, settledMs],
+    ],
+    startMs: 20000,
+  },
+  // A new copy awaits the others until none of them owes a sync.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [300],
+    steps: [
+      ['add behind the cut', 153, 0],
+      ['start all', 454, 1200],
+      ['power loss', 68, 300],
+      ['cut', 301, 1200],
+      ['power loss', 396, settledMs],
+    ],
+    saveMs: 800,
+    opensMs: [10, 10, 5000, 10, 5000],
+    startMs: 20000,
+  },
+  // Only the holders that the sender has asked count as reached.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [50, 300],
+    steps: [
+      ['remove', 430, 2700],
+      ['cut', 484, 300],
+      ['add', 212, 0],
+      ['add', 338, 0],
+      ['start all', 411, 300],
+      ['power loss of all', 473, settledMs],
+    ],
+    syncMs: 1000,
+    startMs: 20000,
+  },
+  // Two copies from a lone holder are no quorum until it has synced.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [300],
+    steps: [
+      ['remove', 177, 2700],
+      ['remove', 259, 1200],
+      ['cut', 16, 1200],
+      ['add', 8, 0],
+      ['add', 467, 300],
+      ['start all', 83, 300],
+      ['add', 179, 0],
+      ['add', 3, 300],
+    ],
+    startMs: 20000,
+  },
+];
