@@ -53,10 +53,10 @@ export class FirstCopies {
     return this.#unconfirmed.has(partition) ? this.#lostStartersOf(partition) : [];
   }
 
-  /** Whether most of a copy's group is less than most of `copies`. */
+  /** Whether a copy's group has no more than half of `copies`. */
   isSmall(partition: number): boolean {
     const { copies, groupOf } = this.#options;
-    return majorityOf(groupOf(partition)?.length ?? copies) < majorityOf(copies);
+    return (groupOf(partition)?.length ?? copies) < majorityOf(copies);
   }
 
   /** Notes a copy that was made while the cluster was young. */
@@ -109,7 +109,7 @@ export class FirstCopies {
     const isOutside = (member: string): boolean =>
       this.#listed.has(member) && !group.includes(member);
     return (
-      this.isSmall(partition) ||
+      majorityOf(group.length) < majorityOf(this.#options.copies) ||
       this.#startersOf(partition).some(isOutside) ||
       this.#lostStartersOf(partition).length > 0
     );

@@ -103,4 +103,20 @@ export const newcomerStories: readonly QuorumStory[] = [
     ],
     startMs: 20000,
   },
+  // A copy that is made in maintenance awaits the others until it is usable, and they have noticed that.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [300],
+    detectionMs: 8000,
+    steps: [
+      ['maintenance', 54, 0],
+      ['remove', 136, 4000],
+      ['maintenance', 358, 1000],
+      ['remove', 427, 4000],
+      ['cut', 135, settledMs],
+    ],
+    startMs: 20000,
+  },
 ];

@@ -139,9 +139,11 @@ describe('a first copy', () => {
     expect(outcome).toBe('held (held): acquire lost');
   });
 
-  it('that has met three of four copies needs all founders after a restart', async () => {
+  it('that has met three of four copies resumes after a restart if less than half are missing', async () => {
     const note = encodeNote({ ...founded, groups: new Map([[0, membersWith(['a', 'b'])]]) });
-    const { server } = await play([{ copies: 4, see: 'a stored remembering', own: { note } }]);
-    expect(server.partitions.holds(0)).toBe(false);
+    const holdsBeside = async (see: string) =>
+      (await play([{ copies: 4, see, own: { note } }])).server.partitions.holds(0);
+    expect(await holdsBeside('a stored remembering')).toBe(false);
+    expect(await holdsBeside('a stored remembering, b stored remembering')).toBe(true);
   });
 });
