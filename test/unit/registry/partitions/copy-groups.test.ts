@@ -15,6 +15,12 @@ const allStop: Step = {
 it.each<[string, copies: number, Step, group: string]>([
   ['keeps a member that is away', 4, { see: 'b held, c held' }, 'a b c me'],
   ['forgets it when it is replaced', 3, { see: 'b held, c held' }, 'b c me'],
+  [
+    'does so in maintenance too',
+    3,
+    { see: 'b held, c held', self: { mode: 'maintenance' } },
+    'b c me',
+  ],
   ['keeps it while a holder owes a sync', 3, { see: 'b held, c held unsynced' }, 'a b c me'],
   ['keeps it while its own sync runs', 3, { see: 'b held, c held', sync: 'hangs' }, 'a b c me'],
   ['keeps it while a holder is suspected', 3, { see: 'b held, c held suspect' }, 'a b c me'],
@@ -361,7 +367,12 @@ it.each<[Step, quorum: number]>([
   [{ see: 'a held unsynced, b held', ms: 10_000 }, 3],
   [{ see: 'a held, b held', ms: 2_000 }, 2],
 ])('a copy from a lone holder needs its answer until it has synced: %j', async (step, quorum) => {
-  const first = { copies: 3, see: 'a held enough old unsynced', own: { stored: [] }, ms: 100 };
+  const first = {
+    copies: 3,
+    see: 'a held enough old unsynced, b wanted',
+    own: { stored: [] },
+    ms: 100,
+  };
   const { server } = await play([first, step]);
   expect(server.partitions.quorumOf(0)).toBe(quorum);
 });
