@@ -56,4 +56,19 @@ export const newClusterStories: readonly QuorumStory[] = [
     opensMs: [5000, 5000, 10, 10],
     startMs: 300,
   },
+  // A lone first copy stays unconfirmed over a restart.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50, 300, 50],
+    steps: [
+      ['add behind the cut', 416, 0],
+      ['crash', 373, settledMs],
+      ['cut', 470, 1000],
+      ['start', 417, 0],
+      ['planned restart', 276, settledMs],
+    ],
+    startMs: 150,
+  },
 ];
