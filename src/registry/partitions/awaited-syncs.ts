@@ -12,7 +12,7 @@ export class AwaitedSyncs {
   readonly #view: PartitionView;
   readonly #clock: Clock;
   readonly #senders = new Map<number, Set<string>>();
-  /** For each copy that was made from a single holder, when that holder will have announced its `sync`. */
+  /** For each copy that was made from a single holder, the time by which that holder has published that it owes a `sync`. */
   readonly #announcedAt = new Map<number, number>();
 
   constructor(view: PartitionView, clock: Clock) {

@@ -99,7 +99,7 @@ export class FirstCopies {
   #lostStartersOf(partition: number): readonly string[] {
     const { copies } = this.#options;
     const lost = this.#startersOf(partition).filter((member) => !this.#listed.has(member));
-    // With one or two copies, waiting would let any crash end the creation.
+    // With one or two copies, a single crash would otherwise stall the creation.
     return copies > 2 && lost.length >= copies / 2 ? lost : [];
   }
 
