@@ -1,4 +1,4 @@
-/** Whatever the other servers publish, a copy forgets only disks whose writes others have, and keeps no empty one. */
+/** Whatever the other servers publish, a copy forgets only disks whose writes others have, and keeps no needless one. */
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -70,9 +70,15 @@ it('a copy forgets a disk only if that has left, has handed over, is empty or is
     expect(critical.length > group.length / 2 ? kinds(false) : []).toEqual([]);
     // One former holder may stay to break a tie, and more to deny the critical ones a majority.
     const mayAdapt = isSynced && server.partitions.holds(0);
-    const needless = kinds(true).filter((kind) => kind === 'empty' && mayAdapt);
+    // One that has handed over has nothing to send, so it goes even while the holders sync.
+    const isReplaced = copies >= 4 && server.partitions.holds(0);
+    const needless = kinds(true).filter(
+      (kind) => (kind === 'empty' && mayAdapt) || (kind === 'handedOver' && isReplaced),
+    );
     const keepsCriticalAtHalf = critical.length === group.length / 2;
     expect(keepsCriticalAtHalf ? 0 : needless.length).toBeLessThanOrEqual(group.length % 2);
   });
-  await fc.assert(property, { numRuns: cases(1_000) });
+  const corner: Kind[] = ['sound', 'sound', 'unsynced', 'handedOver', 'handedOver'];
+  const whileSyncing = corner.map((kind) => ({ kind, words: states[kind][0] }));
+  await fc.assert(property, { numRuns: 1 + cases(1_000), examples: [[whileSyncing, false]] });
 });
