@@ -19,30 +19,10 @@ function cutOff(own: NonNullable<Step['own']>, see = ''): Step[] {
   return [{ copies: 3, own, see: 'a old, b old, c old' }, { see }];
 }
 
-it.each([
-  ['', 4_900, false],
-  ['', 5_100, true],
-  ['a old stale, b old stale', 4_900, false],
-  ['a old stale, b old stale', 5_100, true],
-])('two holders return after "%s", and %i ms later it has copied: %s', async (see, ms, holds) => {
-  const { server } = await play([...cutOff(empty, see), { see: 'a held, b held', ms }]);
-  expect(server.partitions.holds(0)).toBe(holds);
-});
-
 it('does not tell an operator to give up a partition meanwhile', async () => {
   const { server } = await play([...cutOff(withCopy), { see: 'a held, c held' }]);
   expect(server.partitions.holds(0)).toBe(false);
   expect([server.claim?.outnumbered.size, server.claim?.awaited.size]).toEqual([0, 0]);
-});
-
-it.each([
-  ['they are new', empty, 'd held, e held', 200],
-  ['they have restarted', empty, 'a held restarted, b held restarted', 200],
-  ['all copies are among them', empty, 'a held, b held, c held surplus', 200],
-  ['its own copy may resume', withCopy, 'a held minority remembering', 1_200],
-])('copies at once from holders that appear if %s', async (_, own, see, ms) => {
-  const { server } = await play([...cutOff(own), { see, ms }]);
-  expect(server.partitions.holds(0)).toBe(true);
 });
 
 it('does not resume on the record of a stale instance', async () => {

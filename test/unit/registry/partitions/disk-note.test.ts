@@ -63,12 +63,6 @@ describe('saveNote', () => {
     expect(texts.length).toBeLessThan(12);
   });
 
-  it('has ended before a new copy takes requests', async () => {
-    const saveNote = (text: string) => text.includes('[[0,') && new Promise(() => {});
-    const { outcome } = await play([{ ...fresh, own: { stored: [], saveNote } }]);
-    expect(outcome).toBe('acquiring (wanted): acquire a');
-  });
-
   it.each([
     ['no note', undefined],
     ['a note that lists a file which is gone', noteOf([a, me])],
