@@ -39,7 +39,8 @@ export class AwaitedSyncs {
 
   /** Forgets the senders that have finished. */
   review(partition: number): void {
-    const senders = this.#senders.get(partition) ?? new Set<string>();
+    const senders = this.#senders.get(partition);
+    if (senders === undefined) return;
     for (const member of senders) if (this.#hasFinished(member, partition)) senders.delete(member);
   }
 
@@ -55,7 +56,8 @@ export class AwaitedSyncs {
 
   /** A copy syncs only after its `acquire`. A long claim does not say what it wants, but an owner wants its partitions. */
   hasSentAll(member: string, partition: number): boolean {
-    const claim = (this.#holderOf(member, partition) ?? this.#peerOf(member))?.claim;
+    const { byMember } = this.#view.holders;
+    const claim = (this.#holderOf(member, partition) ?? byMember.get(member))?.claim;
     if (claim === undefined || claim.unsynced.has(partition)) return false;
     if (!claim.stored.has(partition)) return true;
     const owners = this.#view.assignment.owners[partition] ?? [];
@@ -69,9 +71,5 @@ export class AwaitedSyncs {
 
   #holderOf(member: string, partition: number): Peer | undefined {
     return this.#view.holders.copiesOf(partition).find(({ peer }) => peer.member === member)?.peer;
-  }
-
-  #peerOf(member: string): Peer | undefined {
-    return [...this.#view.holders.peers.values()].find((peer) => peer.member === member);
   }
 }
