@@ -20,9 +20,9 @@ export interface FirstCopiesOptions extends Layout {
 export class FirstCopies {
   readonly #options: FirstCopiesOptions;
   readonly #unconfirmed = new Set<number>();
-  /** The _starters_ of each partition: its owners, and the former ones that are not known to have given it up. */
-  #starters: (readonly string[])[] = [];
-  #listed = new Map<string, Peer>();
+  /** The members that have been owners of each partition. */
+  #owners: (readonly string[])[] = [];
+  #listed: ReadonlyMap<string, Peer> = new Map();
   #youngUntil = -Infinity;
 
   constructor(options: FirstCopiesOptions) {
@@ -48,7 +48,7 @@ export class FirstCopies {
     return Math.max(least, majorityOf(all.size));
   }
 
-  /** The starters that are not listed, if they are so many that they may be serving the partition behind a cut. */
+  /** The owners that are not listed, if they are so many that they may be serving the partition behind a cut. */
   rivalsOf(partition: number): readonly string[] {
     return this.#unconfirmed.has(partition) ? this.#lostStartersOf(partition) : [];
   }
@@ -62,6 +62,12 @@ export class FirstCopies {
   /** Notes a copy that was made while the cluster was young. */
   add(partition: number): void {
     if (this.#isUnsure(partition)) this.#unconfirmed.add(partition);
+  }
+
+  /** Notes a copy from before a restart during the creation. The next `update` knows whether it is still unsure. */
+  restore(partition: number): void {
+    const { copies, groupOf } = this.#options;
+    if ((groupOf(partition)?.length ?? copies) < copies) this.#unconfirmed.add(partition);
   }
 
   /** Lets a copy go on without the other founders. */
@@ -82,25 +88,35 @@ export class FirstCopies {
 
   #followOwners(): void {
     const { view, count, founders = [] } = this.#options;
-    this.#listed = new Map(view.holders.peers.values().map((peer) => [peer.member, peer]));
-    this.#starters = Array.from({ length: count }, (_, partition) => {
-      const owners = (view.assignment.owners[partition] ?? []).map(({ peer }) => peer.member);
-      const mayStillStart = (member: string): boolean =>
-        this.#listed.get(member)?.claim.wanted.has(partition) ?? !view.leaverOf(member);
-      const earlier = this.#starters[partition] ?? founders;
-      return [...owners, ...earlier.filter((one) => !owners.includes(one) && mayStillStart(one))];
+    this.#listed = view.holders.byMember;
+    this.#owners = Array.from({ length: count }, (_, partition) => {
+      const earlier = this.#owners[partition] ?? founders;
+      const added = this.#ownersOf(partition).filter((member) => !earlier.includes(member));
+      return added.length === 0 ? earlier : [...earlier, ...added];
     });
   }
 
+  #ownersOf(partition: number): readonly string[] {
+    const owners = this.#options.view.assignment.owners[partition] ?? [];
+    return owners.map(({ peer }) => peer.member);
+  }
+
+  /** The owners, and the former ones that are not known to have given the partition up. */
   #startersOf(partition: number): readonly string[] {
-    return this.#starters[partition] ?? [];
+    const { view } = this.#options;
+    const owners = this.#ownersOf(partition);
+    return (this.#owners[partition] ?? []).filter((member) => {
+      const peer = this.#listed.get(member);
+      // Behind a cut, an owner that was displaced here can be an owner again.
+      if (peer === undefined) return view.leaverOf(member) === undefined;
+      return owners.includes(member) || peer.claim.wanted.has(partition);
+    });
   }
 
   #lostStartersOf(partition: number): readonly string[] {
     const { copies } = this.#options;
     const lost = this.#startersOf(partition).filter((member) => !this.#listed.has(member));
-    // With one or two copies, a single crash would otherwise stall the creation.
-    return copies > 2 && lost.length >= copies / 2 ? lost : [];
+    return areRivals(lost.length, copies) ? lost : [];
   }
 
   #isUnsure(partition: number): boolean {
@@ -114,6 +130,11 @@ export class FirstCopies {
       this.#lostStartersOf(partition).length > 0
     );
   }
+}
+
+/** Whether so many lost founders may go on behind a cut. With one or two copies, a single crash would then stall the creation. */
+export function areRivals(lostCount: number, copies: number): boolean {
+  return copies > 2 && lostCount >= copies / 2;
 }
 
 function majorityOf(size: number): number {

@@ -8,6 +8,7 @@ export interface FormerHolder {
   readonly hasHandedOver: boolean;
   /** It runs without a copy, and the holders have synced since. */
   readonly isEmpty: boolean;
+  readonly wantsCopy: boolean;
 }
 
 export interface GroupState {
@@ -21,13 +22,16 @@ export interface GroupState {
   /** Whether they have synced, and have each confirmed write. */
   readonly hasAllWrites: boolean;
   readonly former: readonly FormerHolder[];
-  /** A member that the group has left out while it was a single disk. */
+  /** The `spare` that was noted since the group last changed. */
   readonly spare: string | undefined;
 }
 
 export interface NextGroup {
   readonly members: readonly string[];
-  /** Set if the group is a single disk. The next holder that it sees may be out of date, and never vote for it. */
+  /**
+   * A former holder that only breaks a tie. A single disk notes one for later, because the next holder that it sees may be
+   * out of date, and never vote for it.
+   */
   readonly spare: string | undefined;
 }
 
@@ -39,18 +43,27 @@ export function nextGroup(state: GroupState): NextGroup {
   for (const member of candidates) if (unusableCount > members.size / 2) members.add(member);
   // An even group that is short of holders keeps one former holder, whose disk can break a tie.
   const spare = candidates.concat(state.spare ?? []).find((member) => !members.has(member));
-  if (spare !== undefined && members.size % 2 === 0 && aliveCount < copies) members.add(spare);
-  return { members: [...members], spare: members.size === 1 ? spare : undefined };
+  const isAdded = spare !== undefined && members.size % 2 === 0 && aliveCount < copies;
+  if (isAdded) members.add(spare);
+  const isSpare = members.size === 1 || (isAdded && former.length === 1);
+  return { members: [...members], spare: isSpare ? spare : undefined };
 }
 
 /** The former holders whose disks may have writes that most of the others lack. */
-function stillNeeded({ copies, former, aliveCount, hasAllWrites }: GroupState): FormerHolder[] {
+function stillNeeded(state: GroupState): FormerHolder[] {
+  const { copies, holders, aliveCount, hasAllWrites, spare } = state;
+  // The spare has long been replaced or has left, so it says nothing about the members that have failed since.
+  const former = state.former.filter(({ member }) => member !== spare);
   const leaverCount = former.filter(({ hasLeft }) => hasLeft).length;
   const isComplete = aliveCount + leaverCount >= copies;
   // A leaver has sent all that it had, and remembers only its heirs. If they kept an absent member in its place, each of
   // the two could form a majority with another heir.
   if (isComplete && (hasAllWrites || leaverCount > 0)) return [];
-  return former.filter((one) => !one.hasLeft && !one.isEmpty && !(isComplete && one.hasHandedOver));
+  // A member releases its copy to `copies` holders. After a cut, they may be listed later than its empty claim.
+  const knowsHeirs = holders.length + former.filter(({ isEmpty }) => !isEmpty).length >= copies;
+  const isGone = ({ hasLeft, isEmpty, wantsCopy, hasHandedOver }: FormerHolder): boolean =>
+    hasLeft || (isEmpty && (wantsCopy || knowsHeirs)) || (isComplete && hasHandedOver);
+  return former.filter((one) => !isGone(one));
 }
 
 function membersOf(former: readonly FormerHolder[]): string[] {

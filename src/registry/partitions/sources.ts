@@ -29,7 +29,7 @@ export function areEnough(
   const areMany = holders.length > copies / 2;
   const agrees = (holder: Peer): boolean =>
     (holder.claim.enough?.has(partition) ?? true) || (areMany && hasMost(holder));
-  return holders.length > 0 && holders.every(agrees);
+  return holders.every(agrees);
 }
 
 /**

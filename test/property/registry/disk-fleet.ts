@@ -13,7 +13,8 @@ export interface FleetOptions {
   readonly copyMs: number;
   /** How long each server takes to open a file of its own. The list repeats. */
   readonly opensMs?: readonly number[];
-  readonly syncMs?: number;
+  /** How long a `sync` takes, for all servers or for each. The list repeats. */
+  readonly syncMs?: number | readonly number[];
   /** How long it takes to save the note. */
   readonly saveMs?: number;
   /** How late each server hears of the others. The list repeats. */
@@ -122,7 +123,7 @@ export class DiskFleet {
   #callsOf(disk: Disk, server: Server): OwnOptions {
     const { files } = disk;
     const { copyMs, opensMs = [10], syncMs = 100, saveMs = 10 } = this.#options;
-    const openMs = opensMs[this.disks.indexOf(disk) % opensMs.length]!;
+    const ownOf = (all: readonly number[]): number => all[this.disks.indexOf(disk) % all.length]!;
     const work = async (ms: number): Promise<void> => {
       await this.time.pause(ms);
       if (disk.server !== server) throw new Error('the process has ended');
@@ -146,14 +147,14 @@ export class DiskFleet {
         const file = files.get(partition) ?? new Set();
         files.set(partition, file);
         const records = from.flatMap((holder) => [...fileOf(holder, partition)]);
-        await work(from.length > 0 ? copyMs : openMs);
+        await work(from.length > 0 ? copyMs : ownOf(opensMs));
         for (const holder of from) fileOf(holder, partition);
         for (const record of records) file.add(record);
         this.changedAt = this.time.now();
       },
       sync: async (partition, { to }) => {
         const records = [...(files.get(partition) ?? [])];
-        await work(syncMs);
+        await work(ownOf([syncMs].flat()));
         for (const holder of to) {
           const file = fileOf(holder, partition);
           for (const record of records) file.add(record);

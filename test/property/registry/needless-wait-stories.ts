@@ -272,4 +272,77 @@ export const livenessStories: readonly QuorumStory[] = [
     ],
     startMs: 20000,
   },
+  // A server that starts during the creation does not end it.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50, 300],
+    steps: [
+      ['heal', 7, 300],
+      ['add behind the cut', 175, 300],
+    ],
+    opensMs: [5000, 5000, 10, 5000, 10],
+    startMs: 300,
+  },
+  // A first copy that waits for founders does not resume and withdraw without end.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [50],
+    steps: [
+      ['crash', 294, 300],
+      ['cut', 3, 12000],
+      ['cut', 1, 300],
+    ],
+    opensMs: [5000, 10],
+    startMs: 30,
+  },
+  // The same holds if it waits for owners.
+  {
+    copies: 4,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [50],
+    steps: [
+      ['cut', 329, 1000],
+      ['add', 443, 12000],
+      ['cut', 4, 300],
+    ],
+    opensMs: [10, 5000, 10, 10],
+    startMs: 150,
+  },
+  // A server that has long left does not count as one of the copies that replace a missing disk.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [300, 1, 50],
+    steps: [
+      ['cut', 507, 17000],
+      ['remove', 463, 17000],
+      ['heal', 2, 300],
+      ['cut', 239, 12000],
+      ['cut', 142, settledMs],
+    ],
+  },
+  // A disk that only breaks a tie does not make a lone heir wait.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2500,
+    lagsMs: [50, 1, 50],
+    detectionMs: 8000,
+    steps: [
+      ['remove', 479, 1500],
+      ['add', 92, 12000],
+      ['remove', 397, settledMs],
+      ['start', 202, 300],
+      ['cut', 317, 12000],
+      ['remove', 299, settledMs],
+    ],
+    saveMs: 800,
+    startMs: 20000,
+  },
 ];

@@ -71,4 +71,81 @@ export const newClusterStories: readonly QuorumStory[] = [
     ],
     startMs: 150,
   },
+  // A server that starts just after a cut neither creates partitions nor copies them.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    detectionMs: 8000,
+    steps: [
+      ['cut', 3, 1000],
+      ['add behind the cut', 2, 1000],
+      ['add behind the cut', 299, 0],
+      ['start all', 170, settledMs],
+    ],
+    opensMs: [5000],
+    startMs: 30,
+  },
+  // A founder that has noticed a cut lets nobody join the creation.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['cut', 3, 1000],
+      ['add behind the cut', 2, 1000],
+      ['cut', 370, 0],
+      ['start all', 170, settledMs],
+    ],
+    opensMs: [5000],
+    startMs: 30,
+  },
+  // An owner that was displaced on one side of a cut can be an owner on the other.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [300],
+    steps: [
+      ['cut', 499, 0],
+      ['add behind the cut', 498, 1000],
+      ['add behind the cut', 405, 1000],
+      ['cut', 177, settledMs],
+    ],
+    saveMs: 800,
+    opensMs: [10, 5000, 5000, 10, 2500],
+    startMs: 300,
+  },
+  // A lone first copy that resumes needs the other copies until they have synced.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [1, 300],
+    steps: [
+      ['cut', 6, 1000],
+      ['add behind the cut', 143, 12000],
+      ['cut', 295, settledMs],
+      ['add behind the cut', 274, settledMs],
+    ],
+    opensMs: [5000, 2500, 2500],
+    startMs: 30,
+  },
+  // After a restart, any founder may have been an owner.
+  {
+    copies: 5,
+    spare: 1,
+    copyMs: 2500,
+    lagsMs: [1, 1],
+    steps: [
+      ['cut', 163, 300],
+      ['add behind the cut', 136, 12000],
+      ['power loss of all', 2, 300],
+      ['start all', 232, settledMs],
+    ],
+    opensMs: [2500, 2500, 10],
+    startMs: 300,
+  },
 ];

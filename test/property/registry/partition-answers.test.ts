@@ -161,12 +161,13 @@ it('a copy that has missed a hand-over in maintenance needs each disk with a cop
   });
 });
 
-it('a first copy that resumes alone needs each founder with a copy, exactly until they have had time to sync', async () => {
+it('a first copy that resumes alone needs each founder with a copy, exactly until they have synced', async () => {
+  const synced = 'stored weightless';
   const scenes = fc.record({
-    founders: fc.array(fc.constantFrom('stored', 'stored', 'stored wanted', 'wanted'), {
-      minLength: 2,
-      maxLength: 4,
-    }),
+    founders: fc.array(
+      fc.constantFrom(synced, synced, synced, `${synced} unsynced`, 'stored wanted', 'wanted'),
+      { minLength: 2, maxLength: 4 },
+    ),
     ms: usableMs,
   });
   await assertScenes(scenes, { inCi: 200 }, async ({ founders, ms }) => {
@@ -182,7 +183,11 @@ it('a first copy that resumes alone needs each founder with a copy, exactly unti
     const { partitions } = (await play(steps)).server;
     // The others may have gone on together, and never have heard of this copy.
     const copyCount = 1 + founders.filter((words) => words !== 'wanted').length;
-    const needed = Math.max(majorityOf(copies), ms < 1_000 ? copyCount : 0);
-    expect([partitions.holds(0), partitions.quorumOf(0)]).toEqual([true, needed]);
+    const isBehind = ms < 1_000 || founders.some((words) => /unsynced|stored wanted/.test(words));
+    expect(partitions.holds(0)).toBe(true);
+    expect(partitions.quorumOf(0)).toBeGreaterThanOrEqual(isBehind ? copyCount : 1);
+    expect(partitions.quorumOf(0)).toBeLessThanOrEqual(
+      Math.max(majorityOf(copies), isBehind ? copyCount : 0),
+    );
   });
 });

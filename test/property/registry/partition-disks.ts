@@ -6,6 +6,8 @@ import type { Disk, DiskFleet } from './disk-fleet.ts';
 const newsMs = 1_000;
 
 export class PartitionDisks {
+  /** Whether all owners have ever held the partition and synced, and all have learnt that. */
+  isCreated = false;
   readonly #fleet: DiskFleet;
   readonly #partition: number;
   readonly #copies: number;
@@ -54,16 +56,29 @@ export class PartitionDisks {
       (isLeaving(disk) || holders.length >= this.#copies);
     for (const disk of holders) for (const disks of [this.#all, this.#after]) disks.add(disk);
     for (const disk of holders) this.#knownTo.set(disk, new Set(this.#all));
+    // A leaver was one of the `copies` that have replaced a missing disk.
+    const leavers = [...this.#after].filter((disk) => isLeaving(disk) && hasHandedOver(disk));
+    if (leavers.length > 0 && holders.length + leavers.length >= this.#copies)
+      this.#after = new Set(holders);
     for (const disk of this.#after) {
       if (!disk.files.has(partition) || hasHandedOver(disk)) this.#after.delete(disk);
     }
     const isHandingOver = running.some(
       (disk) => disk.server.partitions.stateOf(partition) === 'handing-over',
     );
-    const isSynced = holders.length > 0 && holders.every(hasSent) && !isHandingOver;
+    // A holder in maintenance gets no `sync`.
+    const skipped = holders.filter(({ server }) => server.instance.mode === 'maintenance');
+    const isSynced =
+      skipped.length <= holders.length / 2 &&
+      holders.length > 0 &&
+      holders.every(hasSent) &&
+      !isHandingOver;
     if (!isSynced) this.#unsettledAt = time.now();
     else if (holders.length >= this.#copies) this.#after = new Set(holders);
     if (time.now() - Math.max(changedAt, this.#unsettledAt) <= newsMs) return;
+    this.isCreated ||=
+      holders.length >= this.#copies &&
+      running.every(({ server }) => !server.claim?.wanted.has(partition));
     this.#before = new Set(this.#after);
     this.#all = new Set(this.#after);
   }

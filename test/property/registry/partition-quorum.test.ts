@@ -27,31 +27,37 @@ const fields = {
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 };
 const slowDisks = {
-  syncMs: fc.constantFrom(100, 1_000, 2_500),
+  syncMs: fc.array(fc.constantFrom(10, 100, 1_000, 2_500), { minLength: 1, maxLength: 5 }),
   saveMs: fc.constantFrom(10, 10, 800),
 };
 const stepOf = (some: Step[0][], waitsMs: number[]) =>
   fc.tuple(fc.constantFrom(...some), fc.nat(511), fc.constantFrom(...waitsMs));
 const newcomer = stepOf(['add', 'add behind the cut', 'start all'], [0, 300, settledMs]);
 const move = stepOf(['add', 'remove'], [0, 1_200, 2_700]);
+const cut = stepOf(['cut'], [300, 1_200]);
 const anyFaults = fc.record(fields);
 // Single steps would rarely line up like this.
 const cutDuringMove = fc.record({
   ...fields,
   ...slowDisks,
   startMs: fc.constant(20_000),
-  steps: fc.tuple(move, move, stepOf(['cut'], [300, 1_200]), newcomer, newcomer, newcomer),
+  steps: fc.tuple(move, move, cut, newcomer, newcomer, newcomer),
 });
-const faultsDuringCreation = fc.record({
+const creation = {
   ...fields,
   startMs: fc.constantFrom(30, 150, 300),
   opensMs: fc.array(fc.constantFrom(10, 10, 2_500, 5_000), { minLength: 1, maxLength: 5 }),
-});
-const stories = {
-  staleReads: fc.oneof(anyFaults, anyFaults, cutDuringMove, faultsDuringCreation),
-  // After a fault during the creation, a partition may wait for every founder.
-  needlessWaits: fc.oneof(anyFaults, anyFaults, anyFaults, cutDuringMove),
 };
+const cutDuringCreation = fc.record({
+  ...creation,
+  steps: fc.tuple(cut, newcomer, newcomer, fc.oneof(cut, newcomer), newcomer),
+});
+const stories = fc.oneof(
+  { arbitrary: anyFaults, weight: 4 },
+  { arbitrary: cutDuringMove, weight: 2 },
+  fc.record(creation),
+  cutDuringCreation,
+);
 
 // The back-off of the calls has jitter.
 const { random } = Math;
@@ -64,7 +70,7 @@ async function assertNone(
   examples: readonly QuorumStory[],
 ): Promise<Outcome['counts']> {
   const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 };
-  const property = fc.property<[QuorumStory]>(stories[faults], async (story) => {
+  const property = fc.property<[QuorumStory]>(stories, async (story) => {
     const outcome = await playQuorumStory(story);
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];

@@ -69,7 +69,7 @@ class Stage {
   readonly #confirmed = all.map((): number[] => []);
   readonly #disksOf: readonly PartitionDisks[];
   #step = 'the start';
-  #isCreated = false;
+  #hasLostFounder = false;
 
   constructor(story: QuorumStory) {
     this.#story = story;
@@ -91,7 +91,7 @@ class Stage {
       await this.#pass(waitMs);
       if (waitMs >= settledMs) this.#demandHolders();
     }
-    this.#demandAllCopies();
+    if (!this.#hasLostFounder) this.#demandAllCopies();
     for (const file of this.#fleet.trustedHalves)
       this.outcome.staleReads.push(`a crash would have let the half-copied file ${file} serve`);
     for (const disk of this.#fleet.disks) this.#fleet.end(disk, 'crashed');
@@ -100,8 +100,10 @@ class Stage {
   async #act(action: Step[0], pick: number): Promise<void> {
     const fleet = this.#fleet;
     const { running } = fleet;
-    // The manual's exception: an unused disk that starts while a cut divides a new cluster.
-    const mayStartUnused = this.#isCreated || !fleet.network.isCut;
+    // The manual's exception: as many unused disks as `copies` that meet alone.
+    const unusedCount = fleet.disks.filter(({ note }) => note === undefined).length;
+    const areManyUnused = unusedCount >= this.#story.copies;
+    const mayStartUnused = !areManyUnused || (action === 'start all' && !fleet.network.isCut);
     const down = fleet.disks.filter(({ server, note }) => !server && (note || mayStartUnused));
     const [up, off] = [running[pick % running.length], down[pick % down.length]];
     switch (action) {
@@ -112,12 +114,17 @@ class Stage {
       case 'power loss of all':
         return running.forEach((disk) => fleet.end(disk, 'silent'));
       case 'start under a new name':
+        // Only its note tells the others that this is the same disk.
+        if (off && !off.note && !this.#disksOf.every(({ isCreated }) => isCreated))
+          this.#hasLostFounder = true;
         return off && fleet.start(Object.assign(off, { name: `${off.name}x` }));
       case 'start':
         return off && fleet.start(off);
       case 'start all':
         await this.#act('end maintenance', pick);
         for (const disk of down) await fleet.start(disk);
+        // They meet the others before the next cut.
+        if (areManyUnused && down.length > 0) fleet.changedAt = fleet.time.now();
         return;
       case 'end maintenance':
         for (const { server } of running)
@@ -143,13 +150,9 @@ class Stage {
       case 'allowed stop':
         return this.#stopIfAllowed(pick);
       case 'add':
-      case 'add behind the cut': {
-        // The manual's exception: as many unused disks as `copies` that meet alone.
-        const unused = fleet.disks.filter(({ note }) => note === undefined).length;
-        if (unused + 1 >= this.#story.copies || fleet.disks.length >= disksMax) return;
-        if (mayStartUnused) await fleet.add({ isBehindCut: action !== 'add' });
-        return;
-      }
+      case 'add behind the cut':
+        if (unusedCount + 1 >= this.#story.copies || fleet.disks.length >= disksMax) return;
+        return fleet.add({ isBehindCut: action !== 'add' });
       default:
         return action satisfies never;
     }
@@ -215,7 +218,8 @@ class Stage {
     for (const partition of all) {
       const meetsMost = ({ name }: Disk): boolean =>
         this.#disksOf[partition]!.areMost((disk) => reaches(name, disk.name));
-      if (!running.some(meetsMost)) continue;
+      // Before that, it may wait for every founder.
+      if (!this.#disksOf[partition]!.isCreated || !running.some(meetsMost)) continue;
       this.outcome.counts.majorities += 1;
       this.#demandHolder(partition);
     }
@@ -256,9 +260,6 @@ class Stage {
       const tickMs = Math.min(ms - passed, 50 + passed / 3);
       await this.#fleet.time.run(tickMs);
       passed += tickMs;
-      this.#isCreated ||=
-        !this.#fleet.network.isCut &&
-        all.every((one) => this.#fleet.holdersOf(one).length >= this.#story.copies);
       for (const partition of all) {
         this.#use(partition);
         this.#disksOf[partition]!.update();

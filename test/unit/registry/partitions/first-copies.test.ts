@@ -62,12 +62,14 @@ describe('after a restart, a first copy that has heard of no other', () => {
   });
 
   it.each([
-    [500, 3],
-    [2_000, 2],
+    ['b stored weightless', 500, 3],
+    ['b stored weightless', 2_000, 1],
+    ['b stored weightless unsynced', 20_000, 3],
+    ['b stored wanted', 20_000, 3],
   ])(
-    'needs all copies for a quorum, until they could sync: after %i ms, %i',
-    async (ms, quorum) => {
-      const { server } = await play([first, { see: 'a stored, b stored', ms }]);
+    'needs all copies for a quorum, until they have synced: beside "%s", after %i ms, %i',
+    async (b, ms, quorum) => {
+      const { server } = await play([first, { see: `a stored weightless, ${b}`, ms }]);
       expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, quorum]);
     },
   );
