@@ -201,7 +201,9 @@ class Stage {
     const servers = disk?.server.partitions.status()?.servers ?? [];
     if (!disk || !servers.find(({ node }) => node === disk.name)?.canStop) return;
     if (running.some(({ server }) => server.instance.mode !== 'serving')) return;
-    const served = all.filter((partition) => this.#fleet.holdersOf(partition).length > 0);
+    const served = all.filter(
+      (one) => this.#disksOf[one]!.isCreated && this.#fleet.holdersOf(one).length > 0,
+    );
     if (pick % 2 === 0) this.#fleet.end(disk, 'silent');
     else this.#stop(disk, true);
     this.outcome.counts.allowedStops += 1;
