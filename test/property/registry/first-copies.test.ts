@@ -41,6 +41,8 @@ it('a first copy waits if half of its owners are lost, names them, and serves fo
     const { server } = await play(steps);
     const mustWait = copies > 2 && lost.length >= copies / 2;
     expect(server.partitions.holds(0)).toBe(!mustWait);
+    // The creation has ended, so new servers may join.
+    expect(server.claim?.age).toBe('old');
     if (!mustWait) return;
     expect([...server.claim!.awaited.keys()]).toEqual(expect.arrayContaining(lost));
 

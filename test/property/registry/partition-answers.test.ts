@@ -191,3 +191,19 @@ it('a first copy that resumes alone needs each founder with a copy, exactly unti
     );
   });
 });
+
+it('the holders are no quorum by themselves until most of their group holds the partition', async () => {
+  const scenes = fc.record({ copies: anyCopies, holding: fc.nat(4) });
+  const corners = [{ copies: 5, holding: 1 }];
+  await assertScenes(scenes, { inCi: 50, corners }, async ({ copies, holding }) => {
+    const group = names.slice(0, copies - 1);
+    const holders = group.slice(0, holding);
+    const { server } = await play([
+      { copies, own: { stored: [] }, see: each(group, 'held'), ms: 6_000 },
+      { see: [each(holders, 'held'), each(group.slice(holding), 'stored wanted')].join() },
+    ]);
+    // Otherwise a lone holder of another group could make up the number.
+    const isMost = 1 + holders.length >= majorityOf(copies);
+    expect(server.partitions.quorumOf(0)).toBe(isMost ? majorityOf(copies) : copies);
+  });
+});

@@ -113,10 +113,11 @@ it('after a restart during the creation, a partition serves exactly if the missi
       founders: membersWith([...names.slice(0, founders.length), ...partners, 'z']),
       groups: new Map(copy === 'none' ? [] : [[0, group]]),
     });
+    const disk = new Disk(note);
     const seen = (at: 0 | 1) => listOf(named(founders.map((one) => ({ words: fates[one][at] }))));
     const words = copy.startsWith('beside') ? 'resumed stored remembering' : 'resumed';
     const steps: Step[] = [
-      { copies, own: new Disk(note).own, self: heavy, see: `${seen(0)}, z resumed wanted` },
+      { copies, own: disk.own, self: heavy, see: `${seen(0)}, z resumed wanted` },
       { see: `${seen(1)}, z resumed wanted` },
       { see: `${seen(1)}, z resumed wanted, ${each(partners, words)}`, ms: 10_000 },
     ];
@@ -130,7 +131,9 @@ it('after a restart during the creation, a partition serves exactly if the missi
     }[copy];
     expect((await play(steps)).server.partitions.holds(0)).toBe(serves);
     const giveUp: Step = { act: ({ partitions }) => partitions.giveUp() };
+    disk.fetches.length = 0;
     expect((await play([...steps, giveUp])).server.partitions.holds(0)).toBe(true);
+    expect(disk.fetches).toHaveLength(1);
   });
 });
 
@@ -205,5 +208,20 @@ it('servers that wait to join leave the partitions to the founders, are not read
       { see: each(founders, 'count8 resumed'), ms: 10_000 },
     ]);
     expect([newcomer.claim?.wanted.size, newcomer.readiness]).toEqual([0, 'starting']);
+  });
+});
+
+it('first copies that go on without some owners need most of `copies`', async () => {
+  const scenes = fc.record({ copies: fc.integer({ min: 3, max: 7 }), lost: fc.nat(3) });
+  const corners = [{ copies: 5, lost: 2 }];
+  await assertScenes(scenes, { inCi: 50, corners }, async ({ copies, lost }) => {
+    const owners = names.slice(0, copies - 1);
+    const staying = owners.slice(Math.min(lost, Math.ceil(copies / 2) - 1));
+    const { server } = await play([
+      { copies, own: { stored: [] }, see: each(owners, 'wanted') },
+      { see: each(staying, 'held'), ms: 60_000 },
+    ]);
+    // The lost owners may have copies of their own, which one of these could join later.
+    expect(server.partitions.quorumOf(0)).toBe(majorityOf(copies));
   });
 });

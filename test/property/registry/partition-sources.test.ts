@@ -186,3 +186,28 @@ it('the note on the disk has a new copy before that serves, and never while it i
     expect([...new Set(events)]).toEqual(['half made: not noted', 'held: noted']);
   });
 });
+
+it('while groups are larger than `copies`, holders that do not name theirs are a source exactly if they are most of the largest', async () => {
+  const scenes = fc.record({
+    holderCount: fc.integer({ min: 1, max: 4 }),
+    isMoving: fc.boolean(),
+    claim: fc.constantFrom('minority', 'enough'),
+    ms: fc.constantFrom(500, 4_000, 6_000, 60_000),
+  });
+  const corners = [
+    { holderCount: 2, isMoving: true, claim: 'minority', ms: 60_000 },
+    { holderCount: 1, isMoving: true, claim: 'enough', ms: 4_000 },
+  ] as const;
+  await assertScenes(
+    scenes,
+    { inCi: 100, corners },
+    async ({ holderCount, isMoving, claim, ms }) => {
+      const see = each(names.slice(0, holderCount), `held ${claim}${isMoving ? ' moving' : ''}`);
+      const { server } = await play([{ copies: 3, own: { stored: [] }, see, self: heavy, ms }]);
+      const needed = majorityOf(isMoving ? 4 : 3);
+      // A holder that claims to be enough may count on one that this server has never reached.
+      const isTrusted = claim === 'enough' && (holderCount + 1 >= needed || ms > 5_000);
+      expect(server.partitions.holds(0)).toBe(holderCount >= needed || isTrusted);
+    },
+  );
+});

@@ -183,17 +183,3 @@ it.for(['a,b', [{ node: 'a' }]])('quorumOf refuses %j as the list of nodes', asy
   const { server } = await play([{ copies: 3, see: 'a held, b held' }]);
   expect(() => server.partitions.quorumOf(0, asked as never)).toThrow('array of strings');
 });
-
-describe('beside holders that have a group of four,', () => {
-  it.each([
-    ['a held minority moving, b held minority moving', 60_000, 'wanted'],
-    ['a held minority moving, b held minority moving, c held minority moving', 500, 'held'],
-    ['a held enough moving, b held enough moving', 500, 'held'],
-    ['a held enough moving', 4_000, 'wanted'],
-    ['a held enough moving', 6_000, 'held'],
-  ])('a new copy that sees "%s" is, after %i ms, %s', async (see, ms, state) => {
-    const weightless = see.replace('c held', 'c held weightless');
-    const { server } = await play([{ copies: 3, see: weightless, own: { stored: [] }, ms }]);
-    expect(server.partitions.stateOf(0)).toBe(state);
-  });
-});
