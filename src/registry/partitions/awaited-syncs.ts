@@ -8,12 +8,18 @@ import { refreshMs } from './arrivals.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 
+/** So few holders that one of them can confirm a write with disks that the new copy has never seen. */
+interface FewSenders {
+  readonly count: number;
+  /** By this time, they have published that they owe a `sync`. */
+  readonly announcedAt: number;
+}
+
 export class AwaitedSyncs {
   readonly #view: PartitionView;
   readonly #clock: Clock;
   readonly #senders = new Map<number, Set<string>>();
-  /** For each copy that was made from a single holder, the time by which that holder has published that it owes a `sync`. */
-  readonly #announcedAt = new Map<number, number>();
+  readonly #fewSenders = new Map<number, FewSenders>();
 
   constructor(view: PartitionView, clock: Clock) {
     this.#view = view;
@@ -24,17 +30,20 @@ export class AwaitedSyncs {
     return this.#senders.has(partition);
   }
 
-  /** Whether a copy may still await the only holder that it was made from. */
-  awaitsLoneSender(partition: number): boolean {
-    const announcedAt = this.#announcedAt.get(partition);
-    return announcedAt !== undefined && (this.has(partition) || this.#clock.now() < announcedAt);
+  /** Whether a copy may still await one of a few senders, and has other new copies beside it that could outvote that one. */
+  needsEachSender(partition: number, holderCount: number): boolean {
+    const few = this.#fewSenders.get(partition);
+    if (few === undefined || holderCount <= few.count + 1) return false;
+    return this.has(partition) || this.#clock.now() < few.announcedAt;
   }
 
   /** `group` includes this disk. */
   begin(partition: number, group: readonly string[]): void {
     this.#senders.set(partition, new Set(group));
-    if (group.length === 2) this.#announcedAt.set(partition, this.#clock.now() + refreshMs);
-    else this.#announcedAt.delete(partition);
+    const [count, announcedAt] = [group.length - 1, this.#clock.now() + refreshMs];
+    const areFew = count > 0 && count <= Math.ceil(this.#view.assignment.copies / 2);
+    if (areFew) this.#fewSenders.set(partition, { count, announcedAt });
+    else this.#fewSenders.delete(partition);
   }
 
   /** Forgets the senders that have finished. */

@@ -54,8 +54,10 @@ export function obstacleOf(server: Peer, nodes: readonly string[], census: Censu
     nodesOf(holders.filter((one) => !stops(one) && isLasting(one.peer))).length <
     Math.max(1, copies - 1);
   let [scarce, unsynced, moving] = [0, 0, 0];
+  // First copies wait if half of the first owners are lost, even those that have no copy yet.
+  const founding = claim.creation === undefined ? [] : claim.wanted;
   // `unsynced` adds the bad and the partial copies, which may be all that is left.
-  for (const partition of new Set([...intact, ...claim.unsynced])) {
+  for (const partition of new Set([...intact, ...claim.unsynced, ...founding])) {
     const all = parts[partition] ?? [];
     const holders = holdersAmong(all);
     const stopping = all.filter((one) => one.isHolder && stops(one) && !hasFailed(one.peer));

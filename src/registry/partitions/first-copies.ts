@@ -4,6 +4,7 @@
  */
 
 import { noticeMs } from './arrivals.ts';
+import { listTheSame } from './listed-members.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 import type { Layout } from './placement.ts';
@@ -119,14 +120,29 @@ export class FirstCopies {
     return areRivals(lost.length, copies) ? lost : [];
   }
 
+  /** Whether as many disks as `copies` have synced with each other. Any other owner has then lost most of the first ones. */
+  #isComplete(partition: number, group: readonly string[]): boolean {
+    const { view, copies } = this.#options;
+    const holders = view.holders.copiesOf(partition).map(({ peer }) => peer);
+    const synced = holders.filter(
+      (one) => group.includes(one.member) && one.isUsable && !one.claim.unsynced.has(partition),
+    );
+    return synced.length >= Math.max(copies, group.length);
+  }
+
   #isUnsure(partition: number): boolean {
     const group = this.#options.groupOf(partition);
-    if (group === undefined) return false;
+    if (group === undefined || this.#isComplete(partition, group)) return false;
     const isOutside = (member: string): boolean =>
       this.#listed.has(member) && !group.includes(member);
+    const starters = this.#startersOf(partition);
+    const listed = starters.flatMap((member) => this.#listed.get(member) ?? []);
+    // One that has not noticed the loss of another may be behind the same cut.
+    const mayLoseMore = listed.length < starters.length && !listTheSame(listed, this.#listed);
     return (
       majorityOf(group.length) < majorityOf(this.#options.copies) ||
-      this.#startersOf(partition).some(isOutside) ||
+      starters.some(isOutside) ||
+      mayLoseMore ||
       this.#lostStartersOf(partition).length > 0
     );
   }

@@ -5,8 +5,9 @@ import type { OwnOptions } from '../../../src/registry/partitions/api.ts';
 import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
 import { Server, Time } from '../../unit/registry/partitions/world.ts';
 import { LaggingNetwork } from './lagging-network.ts';
+import type { NetworkOptions } from './lagging-network.ts';
 
-export interface FleetOptions {
+export interface FleetOptions extends NetworkOptions {
   readonly count: number;
   readonly copies: number;
   /** How long it takes to copy a file. */
@@ -19,7 +20,6 @@ export interface FleetOptions {
   readonly saveMs?: number;
   /** How late each server hears of the others. The list repeats. */
   readonly lagsMs: readonly number[];
-  readonly detectionMs?: number;
   /** Whether the senders leave out the list of nodes that `quorumOf` takes. */
   readonly omitsAsked?: boolean;
 }
@@ -28,9 +28,14 @@ export interface Disk {
   /** The name of the server that uses it, or has used it last. */
   name: string;
   server?: Server | undefined;
+  starts: number;
   note?: string;
   /** The records of each partition. */
   readonly files: Map<number, Set<number>>;
+}
+
+export function isInMaintenance({ instance }: Server): boolean {
+  return instance.mode === 'maintenance';
 }
 
 export class DiskFleet {
@@ -46,7 +51,7 @@ export class DiskFleet {
 
   constructor(options: FleetOptions) {
     this.#options = options;
-    this.network = new LaggingNetwork(this.time, options.detectionMs);
+    this.network = new LaggingNetwork(this.time, options);
   }
 
   get running(): (Disk & { server: Server })[] {
@@ -58,7 +63,7 @@ export class DiskFleet {
   }
 
   async add({ isBehindCut = false } = {}): Promise<void> {
-    const disk = { name: `n${this.disks.length}`, files: new Map() };
+    const disk = { name: `n${this.disks.length}`, starts: 0, files: new Map() };
     this.disks.push(disk);
     if (isBehindCut) this.network.putBehindCut(disk.name);
     await this.start(disk);
@@ -68,9 +73,13 @@ export class DiskFleet {
     const { count, copies, lagsMs } = this.#options;
     const server = new Server(this.time, disk.name, { count, copies });
     disk.server = server;
+    disk.starts += 1;
     server.change({ epoch: (this.#serial += 1) });
     this.network.join(server, lagsMs[this.disks.indexOf(disk) % lagsMs.length]!);
     server.partitions.holders$.subscribe(() => (this.changedAt = this.time.now()));
+    server.partitions.transition$.subscribe(({ from }) => {
+      if (from === 'handing-over') this.changedAt = this.time.now();
+    });
     await server.partitions.own(this.#callsOf(disk, server));
   }
 

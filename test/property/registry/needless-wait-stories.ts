@@ -345,4 +345,49 @@ export const livenessStories: readonly QuorumStory[] = [
     saveMs: 800,
     startMs: 20000,
   },
+  // First copies that have synced wait for no further owner.
+  {
+    copies: 3,
+    spare: 2,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['add', 329, 0],
+      ['stop all', 315, 12000],
+      ['add behind the cut', 370, 4000],
+      ['start all', 68, 0],
+      ['power loss', 279, 4000],
+      ['cut', 497, 4000],
+      ['end maintenance', 488, settledMs],
+    ],
+    opensMs: [10, 10, 5000],
+    startMs: 150,
+  },
+  // A first owner without a copy may not stop if the first copies need it.
+  {
+    copies: 4,
+    spare: 2,
+    copyMs: 2500,
+    lagsMs: [300, 50],
+    startMs: 30,
+    steps: [
+      ['planned restart', 292, 300],
+      ['remove', 286, 0],
+      ['power loss', 161, settledMs],
+      ['allowed stop', 146, settledMs],
+    ],
+  },
+  // The creation does not end through a holder that is about to withdraw.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 2500,
+    lagsMs: [300],
+    steps: [
+      ['crash', 269, 300],
+      ['cut', 45, 12000],
+    ],
+    opensMs: [10, 5000, 5000, 5000],
+    startMs: 30,
+  },
 ];

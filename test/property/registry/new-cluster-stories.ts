@@ -148,4 +148,73 @@ export const newClusterStories: readonly QuorumStory[] = [
     opensMs: [2500, 2500, 10],
     startMs: 300,
   },
+  // A new server does not copy from a first copy that has not noticed a cut.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [50, 1, 1],
+    steps: [
+      ['cut', 157, 1000],
+      ['add', 29, 0],
+      ['add', 496, 1000],
+      ['start all', 316, settledMs],
+    ],
+    opensMs: [5000, 10, 5000, 10],
+    startMs: 300,
+    meetMs: 1500,
+    relaysRecords: true,
+  },
+  // A new server joins the creation only when all founders have heard of it.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['crash', 417, 0],
+      ['cut', 435, 0],
+      ['add', 98, 1000],
+      ['start all', 507, settledMs],
+    ],
+    opensMs: [2500],
+    startMs: 150,
+    meetMs: 1500,
+    relaysRecords: true,
+    failingEarly: [0, 1, 2, 3, 4],
+  },
+  // A lone first copy does not resume beside founders that have passed its partition on.
+  {
+    copies: 3,
+    spare: 1,
+    copyMs: 50,
+    lagsMs: [300],
+    steps: [
+      ['cut', 2, 12000],
+      ['add', 351, 4000],
+      ['add', 506, 4000],
+      ['add', 507, 12000],
+      ['cut', 15, 12000],
+      ['start all', 7, 12000],
+    ],
+    opensMs: [2500, 10, 2500],
+    startMs: 150,
+  },
+  // A first copy is not confirmed between the failures of two owners behind one cut.
+  {
+    copies: 5,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1],
+    detectionMs: 8000,
+    steps: [
+      ['add', 3, 0],
+      ['cut', 293, 12000],
+    ],
+    opensMs: [5000, 2500, 10, 10, 10],
+    startMs: 300,
+    meetMs: 1500,
+    relaysRecords: true,
+    failingEarly: [0, 1, 2, 3],
+  },
 ];

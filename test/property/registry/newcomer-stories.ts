@@ -120,4 +120,40 @@ export const newcomerStories: readonly QuorumStory[] = [
     ],
     startMs: 20000,
   },
+  // A new server does not copy from a holder that has never heard of it.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1],
+    steps: [
+      ['cut', 18, 1000],
+      ['add behind the cut', 468, 300],
+      ['add behind the cut', 509, 300],
+      ['add', 272, 0],
+      ['add', 408, 300],
+      ['add behind the cut', 504, 2000],
+    ],
+    meetMs: 3000,
+    relaysRecords: true,
+    failingEarly: [2, 4],
+  },
+  // A holder that is back from a cut confirms a write with one that has not heard of two new copies.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 50,
+    lagsMs: [1, 300],
+    steps: [
+      ['cut', 507, 3000],
+      ['add behind the cut', 283, 300],
+      ['add behind the cut', 58, 300],
+      ['add behind the cut', 473, 0],
+      ['add', 75, 0],
+      ['add behind the cut', 60, 1000],
+    ],
+    meetMs: 3000,
+    relaysRecords: true,
+    failingEarly: [0, 2, 3, 4],
+  },
 ];

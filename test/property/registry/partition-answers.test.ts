@@ -94,33 +94,40 @@ it('while new copies await their sync, each read meets each earlier write, and m
   });
 });
 
-it('a copy from a lone holder needs all answers exactly until that holder has had time to owe a sync, and has sent it', async () => {
+it('beside other new copies, one from a few holders needs all answers exactly until those have had time to owe a sync, and have sent it', async () => {
   const scenes = fc.record({
     copies: anyCopies,
-    joinerCount: fc.integer({ min: 1, max: 3 }),
+    senderCount: fc.integer({ min: 1, max: 4 }),
+    joinerCount: fc.nat(3),
     owedAtFirst: fc.boolean(),
     isSlow: fc.boolean(),
     ms: fc.constantFrom(200, 800, 1_200, 3_000, 60_000),
   });
   const corners = [
-    { copies: 3, joinerCount: 1, owedAtFirst: true, isSlow: true, ms: 3_000 },
+    { copies: 3, senderCount: 1, joinerCount: 1, owedAtFirst: true, isSlow: true, ms: 3_000 },
   ] as const;
   await assertScenes(
     scenes,
     { inCi: 200, corners },
-    async ({ copies, joinerCount, owedAtFirst, isSlow, ms }) => {
-      const joiners = ['x', 'y', 'z'].slice(0, Math.min(joinerCount, copies - 2));
-      const sender = (owes: boolean): string => (owes ? 'a held enough unsynced' : 'a held enough');
-      const see = [sender(owedAtFirst), each(joiners, 'wanted')].join();
-      const { server, time } = await play([{ copies, own: { stored: [] }, see, ms: 0 }]);
+    async ({ copies, senderCount, joinerCount, owedAtFirst, isSlow, ms }) => {
+      const [senders, joiners] = [
+        names.slice(0, senderCount),
+        ['x', 'y', 'z'].slice(0, joinerCount),
+      ];
+      const sender = (owes: boolean): string =>
+        each(senders, `weightless held enough${owes ? ' unsynced' : ''}`);
+      const see = [sender(owedAtFirst), each(joiners, 'weightless wanted')].join();
+      const own = { stored: [], startEmpty: 'never' } as const;
+      const { server, time } = await play([{ copies, own, see, ms: 0 }]);
       while (!server.partitions.holds(0) && time.now() < 6_000) await time.run(100);
       const owesSync = owedAtFirst && isSlow;
-      server.see(instancesOf([sender(owesSync), each(joiners, 'held')].join(), copies));
+      server.see(instancesOf([sender(owesSync), each(joiners, 'weightless held')].join(), copies));
       await time.run(ms);
-      // The holder may have confirmed a write with a new copy that a reader does not list.
-      const count = 2 + joiners.length;
+      // One of them may have confirmed a write with disks that a reader does not list.
+      const areFew = 1 + copies - senderCount > copies / 2 && joinerCount > 0;
+      const count = 1 + senderCount + joinerCount;
       expect(server.partitions.quorumOf(0)).toBe(
-        owesSync || ms < 1_000 ? count : majorityOf(count),
+        areFew && (owesSync || ms < 1_000) ? count : majorityOf(count),
       );
     },
   );
@@ -171,7 +178,10 @@ it('a first copy that resumes alone needs each founder with a copy, exactly unti
     ms: usableMs,
   });
   await assertScenes(scenes, { inCi: 200 }, async ({ founders, ms }) => {
-    const [copies, all] = [1 + founders.length, named(founders.map((words) => ({ words })))];
+    const [copies, all] = [
+      1 + founders.length,
+      named(founders.map((words) => ({ words: `resumed ${words}` }))),
+    ];
     const note = encodeNote({
       ...parseNote('note', noteWith()),
       founders: membersWith(namesOf(all)),

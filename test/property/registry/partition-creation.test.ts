@@ -68,7 +68,7 @@ it('an unused disk joins a creation exactly if no founder waits, and each lists 
       const joins = isCreating && founders.every((one) => one.age === 'new' && !one.listsOneMore);
       // A program that may lose its data waits for no founder.
       const starts = joins || mayLose;
-      expect([acquired.has(0), acquired.has(1)]).toEqual([starts && !source?.listsOneMore, starts]);
+      expect([acquired.has(0), acquired.has(1)]).toEqual([starts, starts]);
       expect(claim?.listed !== '').toBe(joins && !mayLose);
       const isWaiting = !mayLose && founders.some(({ age }) => age === 'resumed');
       expect(claim?.age === 'waiting').toBe(isWaiting);
@@ -163,9 +163,11 @@ it('a first copy needs most of all who may start its partition, and forgets the 
       { see: `${each(namesOf(all), 'weightless wanted')}, ${heirs}` },
       { see: `${listOf(all)}, ${heirs}`, ms: 10_000 },
     ]);
-    const wanting = displaced.filter((words) => words.includes('wanted')).length;
+    // Once `copies` holders have synced, the former owners have lost most of theirs.
+    const wanting =
+      late === 'held' ? 0 : displaced.filter((words) => words.includes('wanted')).length;
     expect(server.partitions.quorumOf(0)).toBe(majorityOf(copies + wanting));
-    expect(parseNote('note', note).founders === undefined).toBe(wanting === 0 && late === 'held');
+    expect(parseNote('note', note).founders === undefined).toBe(late === 'held');
   });
 });
 

@@ -3,8 +3,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { checksumOf } from '../../../src/registry/partitions/listed-members.ts';
-import { membersWith, noteWith, play } from '../../unit/registry/partitions/scene.ts';
+import { noteWith, play } from '../../unit/registry/partitions/scene.ts';
 import type { Step } from '../../unit/registry/partitions/scene.ts';
 import {
   anyCopies,
@@ -144,51 +143,5 @@ it('a spare server stands in for one in a planned restart exactly if another one
     // A server that is down cannot take the leaver's writes, so all copies must be on servers that run.
     const vacantCount = leaving.length > 0 ? leaving.length + restarting.length : 0;
     expect(server.partitions.stateOf(0) !== 'absent').toBe(vacantCount > betterSpares.length);
-  });
-});
-
-it('a disk says whom it lists while it gives a copy up, and begins its hand-over exactly if the other holders list the same', async () => {
-  const scenes = fc.record({
-    copies: anyCopies,
-    old: fc.array(
-      fc.record({
-        listsOneMore: fc.constantFrom(false, false, true),
-        health: fc.constantFrom<string>('', '', ' suspect'),
-      }),
-      { minLength: 1, maxLength: 2 },
-    ),
-    // The lists differ only after the final `sync` has begun.
-    isLate: fc.boolean(),
-  });
-  const corners = [
-    { copies: 3, old: [{ listsOneMore: true, health: '' }], isLate: true },
-    { copies: 3, old: [{ listsOneMore: true, health: '' }], isLate: false },
-    { copies: 3, old: [{ listsOneMore: true, health: ' suspect' }], isLate: false },
-  ];
-  await assertScenes(scenes, { inCi: 200, corners }, async ({ copies, old, isLate }) => {
-    const [all, heirs] = [named(old), ['v', 'w', 'x', 'y', 'z'].slice(0, copies)];
-    const listed = ['me', ...namesOf(all), ...heirs];
-    const seen = (mayDiffer: boolean, state: string): string => {
-      const olds = all.map(({ name, listsOneMore, health }) => {
-        const list = mayDiffer && listsOneMore ? [...listed, 'u'] : listed;
-        return `${name} surplus enough weightless listing:${list.join('+')}${health}`;
-      });
-      return [...olds, each(heirs, state)].join();
-    };
-    const steps: Step[] = [
-      { copies, own: { stored: [] }, see: each(namesOf(all), 'held enough'), ms: 6_000 },
-      { see: seen(false, 'wanted'), self: { weight: 0 } },
-    ];
-    const before = (await play(steps)).server.claim?.listed;
-    expect(before).toBe(checksumOf(membersWith(listed.slice(1))));
-    const { server } = await play([
-      ...steps,
-      { see: seen(!isLate, 'held enough'), sync: 'slow', ms: 2_000 },
-      { see: seen(true, 'held enough'), ms: 30_000 },
-    ]);
-    // The other holder may have heirs of its own, which would form a second group.
-    const stays = !isLate && all.some(({ listsOneMore, health }) => listsOneMore && health === '');
-    expect(server.partitions.stateOf(0)).toBe(stays ? 'surplus' : 'absent');
-    expect(server.claim?.listed).toBe(stays ? before : '');
   });
 });

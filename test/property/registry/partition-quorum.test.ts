@@ -24,6 +24,9 @@ const fields = {
   copyMs: fc.constantFrom(50, 2_500),
   lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
   detectionMs: fc.constantFrom(5_000, 8_000),
+  meetMs: fc.constantFrom(0, 0, 1_500, 3_000),
+  relaysRecords: fc.boolean(),
+  failingEarly: fc.subarray([0, 1, 2, 3, 4]),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 };
 const slowDisks = {
@@ -52,11 +55,26 @@ const cutDuringCreation = fc.record({
   ...creation,
   steps: fc.tuple(cut, newcomer, newcomer, fc.oneof(cut, newcomer), newcomer),
 });
+const added = stepOf(['add', 'add behind the cut'], [0, 300, 1_000]);
+const shortCut = fc.record({
+  ...fields,
+  steps: fc.tuple(cut, added, added, added, added, added, stepOf(['heal'], [12_000])),
+});
+const cutOff = (...picks: number[]) =>
+  fc.constantFrom(...picks.map((pick): Step => ['cut', pick, 12_000]));
+const heir = stepOf(['add'], [4_000]);
+// The first cut takes one founder away, and the second leaves the founders among themselves.
+const lateFounder = fc.record({
+  ...creation,
+  steps: fc.tuple(cutOff(1, 2), heir, heir, heir, heir, cutOff(7, 15), newcomer),
+});
 const stories = fc.oneof(
-  { arbitrary: anyFaults, weight: 4 },
+  { arbitrary: anyFaults, weight: 5 },
   { arbitrary: cutDuringMove, weight: 2 },
   fc.record(creation),
   cutDuringCreation,
+  shortCut,
+  lateFounder,
 );
 
 // The back-off of the calls has jitter.

@@ -1,8 +1,7 @@
 /** Plays faults on a fleet with disks, and notes each stale read and each partition that waits without need. */
 
 import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
-import type { Server } from '../../unit/registry/partitions/world.ts';
-import { DiskFleet } from './disk-fleet.ts';
+import { DiskFleet, isInMaintenance } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
 import { PartitionDisks } from './partition-disks.ts';
 
@@ -52,10 +51,6 @@ export async function playQuorumStory(story: QuorumStory): Promise<Outcome> {
   const stage = new Stage(story);
   await stage.play();
   return stage.outcome;
-}
-
-function isInMaintenance({ instance }: Server): boolean {
-  return instance.mode === 'maintenance';
 }
 
 class Stage {
@@ -151,11 +146,19 @@ class Stage {
         return this.#stopIfAllowed(pick);
       case 'add':
       case 'add behind the cut':
-        if (unusedCount + 1 >= this.#story.copies || fleet.disks.length >= disksMax) return;
-        return fleet.add({ isBehindCut: action !== 'add' });
+        return this.#add(action !== 'add' && fleet.network.isCut, unusedCount);
       default:
         return action satisfies never;
     }
+  }
+
+  async #add(isBehindCut: boolean, unusedCount: number): Promise<void> {
+    const fleet = this.#fleet;
+    const meetsOlder = fleet.running.some(
+      ({ name, note }) => note && fleet.network.wouldMeet(name, isBehindCut),
+    );
+    const mayStart = meetsOlder || unusedCount + 1 < this.#story.copies;
+    if (mayStart && fleet.disks.length < disksMax) await fleet.add({ isBehindCut });
   }
 
   /** The manual's exception: a cut within a second of a change of holders. */
@@ -201,9 +204,7 @@ class Stage {
     const servers = disk?.server.partitions.status()?.servers ?? [];
     if (!disk || !servers.find(({ node }) => node === disk.name)?.canStop) return;
     if (running.some(({ server }) => server.instance.mode !== 'serving')) return;
-    const served = all.filter(
-      (one) => this.#disksOf[one]!.isCreated && this.#fleet.holdersOf(one).length > 0,
-    );
+    const served = all.filter((one) => this.#fleet.holdersOf(one).length > 0);
     if (pick % 2 === 0) this.#fleet.end(disk, 'silent');
     else this.#stop(disk, true);
     this.outcome.counts.allowedStops += 1;
@@ -220,8 +221,8 @@ class Stage {
     for (const partition of all) {
       const meetsMost = ({ name }: Disk): boolean =>
         this.#disksOf[partition]!.areMost((disk) => reaches(name, disk.name));
-      // Before that, it may wait for every founder.
-      if (!this.#disksOf[partition]!.isCreated || !running.some(meetsMost)) continue;
+      const mayWait = this.#hasLostFounder && !this.#disksOf[partition]!.isCreated;
+      if (mayWait || !running.some(meetsMost)) continue;
       this.outcome.counts.majorities += 1;
       this.#demandHolder(partition);
     }

@@ -53,7 +53,7 @@ it.each<[string, Step, ...Step[]]>([
 
 describe('after a restart, a first copy that has heard of no other', () => {
   const note = encodeNote({ ...parseNote('note', noteWith()), founders: membersWith(['a', 'b']) });
-  const first = { copies: 3, see: 'a stored', own: { note }, ms: 10_000 };
+  const first = { copies: 3, see: 'a resumed stored', own: { note }, ms: 10_000 };
 
   it('waits for all founders, and names those that are missing', async () => {
     const { server } = await play([first]);
@@ -69,7 +69,10 @@ describe('after a restart, a first copy that has heard of no other', () => {
   ])(
     'needs all copies for a quorum, until they have synced: beside "%s", after %i ms, %i',
     async (b, ms, quorum) => {
-      const { server } = await play([first, { see: `a stored weightless, ${b}`, ms }]);
+      const { server } = await play([
+        first,
+        { see: `a resumed stored weightless, ${b} resumed`, ms },
+      ]);
       expect([server.partitions.holds(0), server.partitions.quorumOf(0)]).toEqual([true, quorum]);
     },
   );
@@ -82,7 +85,7 @@ describe('a first copy', () => {
     ['a wanted weightless, b wanted weightless', 3],
     ['a weightless, b weightless', 2],
   ])('whose first owners are displaced as "%s" needs %i answers', async (former, quorum) => {
-    const { server } = await play([first, { see: `${former}, c held, d held` }]);
+    const { server } = await play([first, { see: `${former}, c held, d wanted` }]);
     expect(server.partitions.quorumOf(0)).toBe(quorum);
   });
 
@@ -126,8 +129,12 @@ describe('a first copy', () => {
     ['b draining stored', false],
   ])('resumes without a founder that has left as "%s": %s', async (leaver, resumes) => {
     const note = encodeNote({ ...founded, groups: new Map([[0, membersWith([])]]) });
-    const before = { copies: 3, see: `a stored, ${leaver}`, own: { note } };
-    const { server } = await play([before, { see: 'a stored' }, { see: 'a stored, c stored' }]);
+    const before = { copies: 3, see: `a resumed stored, ${leaver} resumed`, own: { note } };
+    const { server } = await play([
+      before,
+      { see: 'a resumed stored' },
+      { see: 'a resumed stored, c resumed stored' },
+    ]);
     expect(server.partitions.holds(0)).toBe(resumes);
   });
 
