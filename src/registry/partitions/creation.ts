@@ -68,12 +68,12 @@ export class Creation {
       const all = [...byMember.values()];
       this.age.update(all, {
         // Until its first claim, this instance lists the same as those that have never heard of it.
-        isAgreed: !keepsGroups || (peers.has(key) && listTheSame(all, byMember)),
+        isAgreed: peers.has(key) && listTheSame(all, byMember),
         hasAllFounders:
           this.#founders.missing.length === 0 && (!keepsGroups || this.#founders.mayStartAnew),
       });
     }
-    this.#founders.update(this.age.age, () => !keepsGroups || this.#isComplete);
+    this.#founders.update(this.age.age, () => this.#isServed);
   }
 
   /** Whether a copy must not resume, whatever its group says. */
@@ -96,14 +96,12 @@ export class Creation {
     return [...this.#founders.missing.filter(mayHaveCopy), ...rivals];
   }
 
-  /** Whether each partition has a holder, and this instance has confirmed its own copies. */
-  get #isComplete(): boolean {
+  /** Whether each partition has a holder. One that lists others than this instance may be about to withdraw. */
+  get #isServed(): boolean {
     const { count, view } = this.#options;
     const { byMember } = view.holders;
     const hasHolder = (partition: number): boolean => view.holders.copiesOf(partition).length > 0;
-    // A holder that lists others than this instance may be about to withdraw.
-    const isSettled = !this.#hasUnconfirmed && listTheSame([...byMember.values()], byMember);
-    return isSettled && Array(count).keys().every(hasHolder);
+    return listTheSame([...byMember.values()], byMember) && Array(count).keys().every(hasHolder);
   }
 
   /** After a crash, a copy is as its note says. */

@@ -123,11 +123,11 @@ export class FirstCopies {
   /** Whether as many disks as `copies` have synced with each other. Any other owner has then lost most of the first ones. */
   #isComplete(partition: number, group: readonly string[]): boolean {
     const { view, copies } = this.#options;
-    const holders = view.holders.copiesOf(partition).map(({ peer }) => peer);
-    const synced = holders.filter(
-      (one) => group.includes(one.member) && one.isUsable && !one.claim.unsynced.has(partition),
-    );
-    return synced.length >= Math.max(copies, group.length);
+    const hasSynced = ({ isUsable, claim }: Peer): boolean =>
+      isUsable && !claim.unsynced.has(partition);
+    const synced = view.holders.copiesOf(partition).filter(({ peer }) => hasSynced(peer));
+    const isSynced = (member: string): boolean => synced.some(({ peer }) => peer.member === member);
+    return group.length >= copies && group.every(isSynced);
   }
 
   #isUnsure(partition: number): boolean {

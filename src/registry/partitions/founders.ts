@@ -61,15 +61,16 @@ export class Founders {
     return !peers.some(objects) && listTheSame(peers, byMember);
   }
 
-  /** `isComplete` says that each partition has a holder, and that this instance has no unconfirmed copy. */
-  update(age: Claim['age'], isComplete: () => boolean): void {
+  /** `isServed` says that each partition has a holder. */
+  update(age: Claim['age'], isServed: () => boolean): void {
     if (this.#isOver || (age !== 'new' && age !== 'old')) return;
     const peers = [...this.#view.holders.byMember.values()];
     const hasEnded = peers.some(isPastCreation);
+    // A note that keeps its founders for an unconfirmed copy must name one that knows of the end.
     if (!hasEnded || this.#members.size > 0)
       for (const { member } of peers) this.#members.add(member);
     const isPending = ({ claim }: Peer): boolean => claim.creation?.hasUnconfirmed === true;
-    this.#isOver = hasEnded || (age === 'old' && !peers.some(isPending) && isComplete());
+    this.#isOver = hasEnded || (!peers.some(isPending) && isServed());
   }
 
   claimOf(hasUnconfirmed: boolean): Claim['creation'] {

@@ -98,18 +98,28 @@ it('beside other new copies, one from a few holders needs all answers exactly un
   const scenes = fc.record({
     copies: anyCopies,
     senderCount: fc.integer({ min: 1, max: 4 }),
+    // Otherwise only the reader lists them as holders.
+    areJoinersListed: fc.boolean(),
     joinerCount: fc.nat(3),
     owedAtFirst: fc.boolean(),
     isSlow: fc.boolean(),
     ms: fc.constantFrom(200, 800, 1_200, 3_000, 60_000),
   });
   const corners = [
-    { copies: 3, senderCount: 1, joinerCount: 1, owedAtFirst: true, isSlow: true, ms: 3_000 },
+    {
+      copies: 3,
+      senderCount: 1,
+      joinerCount: 1,
+      areJoinersListed: true,
+      owedAtFirst: true,
+      isSlow: true,
+      ms: 3_000,
+    },
   ] as const;
   await assertScenes(
     scenes,
     { inCi: 200, corners },
-    async ({ copies, senderCount, joinerCount, owedAtFirst, isSlow, ms }) => {
+    async ({ copies, senderCount, joinerCount, areJoinersListed, owedAtFirst, isSlow, ms }) => {
       const [senders, joiners] = [
         names.slice(0, senderCount),
         ['x', 'y', 'z'].slice(0, joinerCount),
@@ -121,13 +131,24 @@ it('beside other new copies, one from a few holders needs all answers exactly un
       const { server, time } = await play([{ copies, own, see, ms: 0 }]);
       while (!server.partitions.holds(0) && time.now() < 6_000) await time.run(100);
       const owesSync = owedAtFirst && isSlow;
-      server.see(instancesOf([sender(owesSync), each(joiners, 'weightless held')].join(), copies));
+      server.see(
+        instancesOf(
+          [
+            sender(owesSync),
+            each(joiners, areJoinersListed ? 'weightless held' : 'weightless wanted'),
+          ].join(),
+          copies,
+        ),
+      );
       await time.run(ms);
       // One of them may have confirmed a write with disks that a reader does not list.
       const areFew = 1 + copies - senderCount > copies / 2 && joinerCount > 0;
       const count = 1 + senderCount + joinerCount;
-      expect(server.partitions.quorumOf(0)).toBe(
-        areFew && (owesSync || ms < 1_000) ? count : majorityOf(count),
+      const usual = areJoinersListed
+        ? majorityOf(count)
+        : joinerCount + majorityOf(1 + senderCount);
+      expect(server.partitions.quorumOf(0, ['me', ...senders, ...joiners])).toBe(
+        areFew && (owesSync || ms < 1_000) ? count : usual,
       );
     },
   );

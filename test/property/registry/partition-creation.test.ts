@@ -227,3 +227,14 @@ it('first copies that go on without some owners need most of `copies`', async ()
     expect(server.partitions.quorumOf(0)).toBe(majorityOf(copies));
   });
 });
+
+it('first copies that await each other need only most of `copies`', async () => {
+  await assertScenes(anyCopies, { inCi: 10 }, async (copies) => {
+    const owners = names.slice(0, copies - 1);
+    const { server } = await play([
+      { copies, own: { stored: [] }, see: each(owners, 'wanted'), ms: 200 },
+      { see: each(owners, 'held unsynced'), ms: 200 },
+    ]);
+    expect(server.partitions.quorumOf(0)).toBe(majorityOf(copies));
+  });
+});

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { encodeNote, parseNote } from '../../../src/registry/partitions/disk-note.ts';
 import { nodeOfMember } from '../../../src/registry/partitions/peers.ts';
-import { membersWith, play } from '../../unit/registry/partitions/scene.ts';
+import { membersWith, noteWith, play } from '../../unit/registry/partitions/scene.ts';
 import type { Step } from '../../unit/registry/partitions/scene.ts';
 import {
   anyCopies,
@@ -151,6 +151,17 @@ it('a first copy no longer waits for further owners exactly when `copies` usable
   });
 });
 
+it('a lone first copy that has withdrawn stays unconfirmed, however many others hold its partition', async () => {
+  await assertScenes(anyCopies, { inCi: 10 }, async (copies) => {
+    const { server } = await play([
+      { copies, own: { stored: [] }, see: each(names.slice(0, copies - 1), 'wanted') },
+      { see: '', acquire: 'hangs' },
+      { see: each(names.slice(0, copies), 'founder held weightless') },
+    ]);
+    expect(server.claim?.creation?.hasUnconfirmed).toBe(true);
+  });
+});
+
 it('an owner without a copy can stop unless the creation goes on and too few others hold its partition', async () => {
   const scenes = fc.record({ copies: anyCopies, holderCount: fc.nat(4), isCreating: fc.boolean() });
   await assertScenes(scenes, { inCi: 100 }, async ({ copies, holderCount, isCreating }) => {
@@ -161,5 +172,32 @@ it('an owner without a copy can stop unless the creation goes on and too few oth
     ]);
     const own = server.partitions.status()?.servers.find(({ node }) => node === 'me');
     expect(own?.canStop).toBe(!isCreating || holderCount >= copies - 1);
+  });
+});
+
+it('a server notes founders exactly if it has taken part in the creation, and has a copy that is still unconfirmed', async () => {
+  const starts = {
+    'too early': { see: '' },
+    'in the creation': { see: 'a wanted, b wanted' },
+    'after the creation': { see: 'a old held enough, b old wanted' },
+    'with a note from after the creation': {
+      see: 'a unconfirmed wanted',
+      own: new Disk(noteWith()).own,
+    },
+  } satisfies Record<string, Step>;
+  const start = fc.constantFrom(...(Object.keys(starts) as (keyof typeof starts)[]));
+  const corners = Object.keys(starts) as (keyof typeof starts)[];
+  await assertScenes(start, { inCi: 10, corners }, async (when) => {
+    let note: string | undefined;
+    const { see, own }: Step = starts[when];
+    const first = {
+      copies: 3,
+      see,
+      own: { stored: [], ...own, saveNote: (text: string) => (note = text) },
+    };
+    const takesPart = when === 'in the creation';
+    expect((await play([first])).server.claim?.creation !== undefined).toBe(takesPart);
+    await play([first, { see: `${see}, x old weightless` }]);
+    expect(note && foundersIn(note)).toEqual(takesPart ? ['a', 'b', 'me', 'x'] : undefined);
   });
 });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { checksumOf } from '../../../src/registry/partitions/listed-members.ts';
 import { membersWith, noteWith, play } from '../../unit/registry/partitions/scene.ts';
-import { assertScenes, Disk, each, heavy, named, namesOf } from './drawn-scenes.ts';
+import { anyCopies, assertScenes, Disk, each, heavy, named, namesOf } from './drawn-scenes.ts';
 
 const lists = ['the same', 'one more', 'not this server', 'nothing'] as const;
 
@@ -14,13 +14,26 @@ it('a new copy begins exactly if its sources list the same servers, and beside a
   const scenes = fc.record({
     copies: fc.integer({ min: 1, max: 5 }),
     holders: fc.array(list, { minLength: 1, maxLength: 3 }),
+    areHoldersUsable: fc.constantFrom(true, true, false),
     bystanders: fc.array(fc.record({ list, isUsable: fc.boolean() }), { maxLength: 2 }),
     // Only this server's registry is frozen, and keeps one that has failed.
     hasStale: fc.boolean(),
   });
-  await assertScenes(scenes, { inCi: 400 }, async ({ copies, holders, bystanders, hasStale }) => {
+  const agreeing = { holders: ['the same' as const], areHoldersUsable: true, hasStale: false };
+  const corners = [
+    { ...agreeing, copies: 2, bystanders: [{ list: 'one more' as const, isUsable: true }] },
+    {
+      ...agreeing,
+      copies: 3,
+      holders: ['one more' as const],
+      areHoldersUsable: false,
+      bystanders: [],
+    },
+  ];
+  await assertScenes(scenes, { inCi: 400, corners }, async (scene) => {
+    const { copies, holders, areHoldersUsable, bystanders, hasStale } = scene;
     const all = named([
-      ...holders.map((one) => ({ list: one, isUsable: true, isHolder: true })),
+      ...holders.map((one) => ({ list: one, isUsable: areHoldersUsable, isHolder: true })),
       ...bystanders.map((one) => ({ ...one, isHolder: false })),
     ]);
     const listings = {
@@ -41,10 +54,12 @@ it('a new copy begins exactly if its sources list the same servers, and beside a
     const steps = [first, { ms: 60_000 }];
     const { server } = await play(steps);
 
+    const differs = (one: { list: string }) =>
+      one.list === 'one more' || one.list === 'not this server';
     const areFew = copies > 2 && holders.length <= copies / 2;
     const differing = all
       .filter(({ isHolder, isUsable }) => isHolder || (areFew && isUsable))
-      .filter((one) => one.list === 'one more' || one.list === 'not this server');
+      .filter(differs);
     expect(server.claim?.listed).toBe(checksumOf(membersWith(namesOf(all))));
     expect(server.partitions.holds(0)).toBe(differing.length === 0);
     const reason = server.partitions.status()?.partitions[0]?.reason ?? '';
@@ -52,7 +67,9 @@ it('a new copy begins exactly if its sources list the same servers, and beside a
     expect(naming?.split(' and ') ?? []).toEqual(namesOf(differing));
     const warningsOf = ({ warnings }: typeof server) =>
       warnings.filter((one) => one.includes('the same servers'));
-    expect(warningsOf(server)).toHaveLength(Math.min(1, differing.length));
+    expect(warningsOf(server)).toHaveLength(
+      Number(differing.length > 0 && all.some((one) => one.isUsable && differs(one))),
+    );
 
     const { server: later } = await play([first, { see: seen(true), ms: 60_000 }]);
     expect([later.partitions.holds(0), warningsOf(later)]).toEqual([true, []]);
@@ -68,5 +85,29 @@ it('a copy that most of its group remembers resumes, whomever the others list', 
     const see = each(group.slice(1), words);
     const { server } = await play([{ copies, own, self: heavy, see, ms: 10_000 }]);
     expect(server.partitions.holds(0)).toBe(isRemembered);
+  });
+});
+
+it('a partition without holders starts whomever the others list, and nothing is reported of a server that may lose its data', async () => {
+  const scenes = fc.record({ copies: anyCopies, mayLose: fc.boolean() });
+  await assertScenes(scenes, { inCi: 20 }, async ({ copies, mayLose }) => {
+    const own = { stored: [], startEmpty: mayLose ? 'always' : 'never' } as const;
+    const { server, time, outcome } = await play([
+      {
+        copies,
+        own,
+        see: `a old listing:a${mayLose ? ' held' : ''}`,
+        acquire: 'deaf',
+        ms: mayLose ? 20_000 : 100,
+      },
+      { act: ({ partitions }) => partitions.giveUp(), ms: 100 },
+    ]);
+    expect(outcome).toContain(mayLose ? 'acquiring' : 'acquire lost');
+    expect(JSON.stringify([server.warnings, server.partitions.status()])).not.toContain(
+      'the same servers',
+    );
+    server.partitions.close();
+    await time.run(60_000);
+    expect(server.warnings.join()).not.toContain('the same servers');
   });
 });

@@ -143,6 +143,14 @@ describe('a first copy', () => {
     expect(server.partitions.holds(0)).toBe(false);
   });
 
+  it('starts as new after a restart beside all founders, also if it may lose its data', async () => {
+    const own = { ...uncreated, startEmpty: 'always' } as const;
+    const { outcome } = await play([
+      { copies: 3, see: 'a resumed, b resumed, c resumed', own, self: { weight: 1_000 } },
+    ]);
+    expect(outcome).toContain('acquire new');
+  });
+
   it('serves after a restart without the founders, if it is given up once', async () => {
     const { outcome } = await play([{ copies: 3, see: '', own: uncreated }, giveUp]);
     expect(outcome).toBe('held (held): acquire lost');
