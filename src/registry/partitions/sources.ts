@@ -40,9 +40,21 @@ export function areEnough(
 export function mayBeMistaken({ copies, holders }: Sources, arrivals: Arrivals): boolean {
   if (holders.length >= copies) return false;
   // A few holders claim to be enough together, and this instance may not reach all of them.
-  const largestGroup = Math.max(copies, ...holders.map(({ claim }) => claim.largestGroup));
-  const mayMissOne = holders.length < Math.floor(largestGroup / 2);
+  const mayMissOne = holders.length < Math.floor(largestGroupOf(holders, copies) / 2);
   const isUnsure = ({ member }: Peer): boolean =>
     mayMissOne ? arrivals.isRecent(member) : arrivals.isReturning(member);
   return holders.some(isUnsure) || arrivals.hasJustChanged;
+}
+
+/**
+ * How many of the holders may not have heard of a new copy. With the disks that are not listed, they must be too few to go
+ * on by themselves. `isMember` says that the copy is one of these disks, and only returns.
+ */
+export function silentMaxOf({ copies, holders }: Sources, isMember: boolean): number {
+  const unlisted = largestGroupOf(holders, copies) - holders.length - Number(isMember);
+  return Math.max(0, Math.floor((copies - 1) / 2) - Math.max(0, unlisted));
+}
+
+function largestGroupOf(holders: readonly Peer[], copies: number): number {
+  return Math.max(copies, ...holders.map(({ claim }) => claim.largestGroup));
 }

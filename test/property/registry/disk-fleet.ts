@@ -12,6 +12,8 @@ export interface FleetOptions extends NetworkOptions {
   readonly copies: number;
   /** How long it takes to copy a file. */
   readonly copyMs: number;
+  /** Whether a copy needs its sources only when it begins, and so can finish behind a cut. */
+  readonly isCopyBuffered?: boolean;
   /** How long each server takes to open a file of its own. The list repeats. */
   readonly opensMs?: readonly number[];
   /** How long a `sync` takes, for all servers or for each. The list repeats. */
@@ -36,6 +38,10 @@ export interface Disk {
 
 export function isInMaintenance({ instance }: Server): boolean {
   return instance.mode === 'maintenance';
+}
+
+function copyCountOf(note: string | undefined): number {
+  return note === undefined ? 0 : parseNote('note', note).groups.size;
 }
 
 export class DiskFleet {
@@ -148,6 +154,7 @@ export class DiskFleet {
       note: disk.note,
       saveNote: async (text) => {
         await work(saveMs);
+        if (copyCountOf(text) > copyCountOf(disk.note)) this.changedAt = this.time.now();
         disk.note = text;
       },
       acquire: async (partition, { from }) => {
@@ -157,7 +164,7 @@ export class DiskFleet {
         files.set(partition, file);
         const records = from.flatMap((holder) => [...fileOf(holder, partition)]);
         await work(from.length > 0 ? copyMs : ownOf(opensMs));
-        for (const holder of from) fileOf(holder, partition);
+        if (!this.#options.isCopyBuffered) for (const holder of from) fileOf(holder, partition);
         for (const record of records) file.add(record);
         this.changedAt = this.time.now();
       },

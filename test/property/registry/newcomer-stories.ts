@@ -156,4 +156,20 @@ export const newcomerStories: readonly QuorumStory[] = [
     relaysRecords: true,
     failingEarly: [0, 2, 3, 4],
   },
+  // Two copies that finish behind a cut do not serve without the holders that have never heard of them.
+  {
+    copies: 3,
+    spare: 0,
+    copyMs: 4000,
+    lagsMs: [50],
+    detectionMs: 8000,
+    steps: [
+      ['add', 5, 0],
+      ['add', 143, 0],
+      ['add', 8, 1200],
+      ['cut', 122, 12000],
+    ],
+    startMs: 12000,
+    isCopyBuffered: true,
+  },
 ];

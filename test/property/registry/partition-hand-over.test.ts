@@ -145,3 +145,25 @@ it('a spare server stands in for one in a planned restart exactly if another one
     expect(server.partitions.stateOf(0) !== 'absent').toBe(vacantCount > betterSpares.length);
   });
 });
+
+it('a copy is released exactly unless an owner has just come back from a cut, whose record may be old', async () => {
+  const scenes = fc.record({
+    copies: anyCopies,
+    isBack: fc.boolean(),
+    ms: fc.constantFrom(4_000, 6_000),
+  });
+  await assertScenes(scenes, { inCi: 40 }, async ({ copies, isBack, ms }) => {
+    const owners = names.slice(0, copies);
+    const { server } = await play([
+      {
+        copies,
+        own: new Disk(noteWith('x', 'y')).own,
+        self: { weight: 0 },
+        see: isBack ? 'a held minority' : '',
+      },
+      { see: '' },
+      { see: each(owners, 'held'), ms },
+    ]);
+    expect(server.partitions.stateOf(0)).toBe(isBack && ms < 5_000 ? 'dormant' : 'absent');
+  });
+});

@@ -9,7 +9,7 @@ import { anyCopies, assertScenes, Disk, each, heavy, named, namesOf } from './dr
 
 const lists = ['the same', 'one more', 'not this server', 'nothing'] as const;
 
-it('a new copy begins exactly if its sources list the same servers, and beside a few sources all usable servers; the status and the log name the others', async () => {
+it('a new copy begins exactly if most of `copies` list the same servers as it does, and beside a few sources all usable servers; the status and the log name the others', async () => {
   const list = fc.constantFrom('the same', 'the same', ...lists);
   const scenes = fc.record({
     copies: fc.integer({ min: 1, max: 5 }),
@@ -61,14 +61,16 @@ it('a new copy begins exactly if its sources list the same servers, and beside a
       .filter(({ isHolder, isUsable }) => isHolder || (areFew && isUsable))
       .filter(differs);
     expect(server.claim?.listed).toBe(checksumOf(membersWith(namesOf(all))));
-    expect(server.partitions.holds(0)).toBe(differing.length === 0);
+    const unaware = differing.length + Math.max(0, copies - holders.length);
+    const begins = differing.length === 0 || unaware < copies / 2;
+    expect(server.partitions.holds(0)).toBe(begins);
     const reason = server.partitions.status()?.partitions[0]?.reason ?? '';
     const naming = /does not list the same servers as (.+?)(?:;|$)/.exec(reason)?.[1];
-    expect(naming?.split(' and ') ?? []).toEqual(namesOf(differing));
+    expect(naming?.split(' and ') ?? []).toEqual(begins ? [] : namesOf(differing));
     const warningsOf = ({ warnings }: typeof server) =>
       warnings.filter((one) => one.includes('the same servers'));
     expect(warningsOf(server)).toHaveLength(
-      Number(differing.length > 0 && all.some((one) => one.isUsable && differs(one))),
+      Number(!begins && all.some((one) => one.isUsable && differs(one))),
     );
 
     const { server: later } = await play([first, { see: seen(true), ms: 60_000 }]);

@@ -26,6 +26,7 @@ const fields = {
   detectionMs: fc.constantFrom(5_000, 8_000),
   meetMs: fc.constantFrom(0, 0, 1_500, 3_000),
   relaysRecords: fc.boolean(),
+  isCopyBuffered: fc.boolean(),
   failingEarly: fc.subarray([0, 1, 2, 3, 4]),
   steps: fc.array(step, { maxLength: 14, size: 'max' }),
 };
