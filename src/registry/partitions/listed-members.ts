@@ -27,7 +27,7 @@ export function witnessesOf(
   all: Iterable<Peer>,
   copies: number,
 ): readonly Peer[] {
-  const areFew = copies > 2 && holders.length > 0 && holders.length <= copies / 2;
+  const areFew = holders.length > 0 && holders.length <= copies / 2;
   return areFew ? [...all].filter((one) => one.isUsable || holders.includes(one)) : holders;
 }
 

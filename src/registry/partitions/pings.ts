@@ -20,6 +20,8 @@ interface Wait {
 
 /** After this time, `acquire` runs again, with the holders that are usable by then. */
 const timeoutMs = 30_000;
+/** So many answers take about 600 bytes of a claim. */
+const pongsMax = 64;
 
 export class Pings {
   readonly #view: PartitionView;
@@ -79,10 +81,12 @@ export class Pings {
   /** `self` is the member that this disk is. */
   claimOf(self: string): Pick<Claim, 'ping' | 'pongs'> {
     const own = shortMarkOf(self);
-    const pongs = new Map<string, number>();
-    for (const { claim } of this.#view.holders.peers.values()) {
-      if (claim.ping?.marks.includes(own)) pongs.set(claim.ping.id, claim.ping.serial);
-    }
+    const asking = this.#view.holders.peers
+      .values()
+      .flatMap(({ claim: { ping } }) => (ping?.marks.includes(own) ? [ping] : []));
+    // All sources choose the same ones, which then make room for the next.
+    const answered = [...asking].sort((a, b) => (a.id < b.id ? -1 : 1)).slice(0, pongsMax);
+    const pongs = new Map(answered.map(({ id, serial }) => [id, serial]));
     const members = new Set(this.#waits.values().flatMap((wait) => wait.members));
     const marks = [...new Set(members.values().map(shortMarkOf))].sort();
     const ping = { id: this.#id, serial: this.#serial, marks };

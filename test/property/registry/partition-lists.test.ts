@@ -12,18 +12,16 @@ const lists = ['the same', 'one more', 'not this server', 'nothing'] as const;
 it('a new copy begins exactly if most of `copies` list the same servers as it does, and beside a few sources all usable servers; the status and the log name the others', async () => {
   const list = fc.constantFrom('the same', 'the same', ...lists);
   const scenes = fc.record({
-    copies: fc.integer({ min: 1, max: 5 }),
+    copies: anyCopies,
     holders: fc.array(list, { minLength: 1, maxLength: 3 }),
     areHoldersUsable: fc.constantFrom(true, true, false),
     bystanders: fc.array(fc.record({ list, isUsable: fc.boolean() }), { maxLength: 2 }),
     // Only this server's registry is frozen, and keeps one that has failed.
     hasStale: fc.boolean(),
   });
-  const agreeing = { holders: ['the same' as const], areHoldersUsable: true, hasStale: false };
   const corners = [
-    { ...agreeing, copies: 2, bystanders: [{ list: 'one more' as const, isUsable: true }] },
     {
-      ...agreeing,
+      hasStale: false,
       copies: 3,
       holders: ['one more' as const],
       areHoldersUsable: false,
@@ -56,7 +54,7 @@ it('a new copy begins exactly if most of `copies` list the same servers as it do
 
     const differs = (one: { list: string }) =>
       one.list === 'one more' || one.list === 'not this server';
-    const areFew = copies > 2 && holders.length <= copies / 2;
+    const areFew = holders.length <= copies / 2;
     const differing = all
       .filter(({ isHolder, isUsable }) => isHolder || (areFew && isUsable))
       .filter(differs);

@@ -4,7 +4,6 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { noteWith, play } from '../../unit/registry/partitions/scene.ts';
-import type { Step } from '../../unit/registry/partitions/scene.ts';
 import { instancesOf, Server, Time } from '../../unit/registry/partitions/world.ts';
 import { anyCopies, assertScenes, Disk, each, named, names, namesOf } from './drawn-scenes.ts';
 
@@ -69,19 +68,32 @@ it('a copy serves exactly when the disks that may not hear of it are too few to 
   });
 });
 
-it('a new copy that nobody answers is not noted as whole, and is made again from the holders that are left', async () => {
-  const scenes = fc.record({ copies: anyCopies, isSourceGone: fc.boolean() });
-  await assertScenes(scenes, { inCi: 20 }, async ({ copies, isSourceGone }) => {
-    const [disk, sources] = [new Disk(), names.slice(0, copies - 1)];
-    const steps: Step[] = [
-      { copies, own: disk.own, see: each(sources, 'held enough weightless silent') },
+it('a copy that nobody answers leaves the note as it was, and is made again from the holders that are left', async () => {
+  const scenes = fc.record({
+    copies: anyCopies,
+    end: fc.constantFrom('the sources go', 'the sources go during the save', 'the ping times out'),
+    remembered: fc.constantFrom<string[]>([], ['v', 'w']),
+  });
+  await assertScenes(scenes, { inCi: 100 }, async ({ copies, end, remembered }) => {
+    const disk = new Disk(remembered.length === 0 ? undefined : noteWith(...remembered));
+    const sources = names.slice(0, copies - 1);
+    const saved = Promise.withResolvers<void>();
+    const saveNote = async (text: string): Promise<void> => {
+      if (end === 'the sources go during the save' && disk.fetches.length > 0) await saved.promise;
+      disk.own.saveNote?.(text);
+    };
+    const { server, time } = await play([
       {
-        see: isSourceGone ? '' : each(sources, 'held enough weightless silent listing:x'),
-        ms: 30_000,
+        copies,
+        own: { ...disk.own, saveNote },
+        see: each(sources, 'held enough weightless silent'),
       },
-    ];
-    const { server, time } = await play(steps);
-    expect([disk.remembered, server.claim?.ping]).toEqual([[], undefined]);
+      end === 'the ping times out'
+        ? { see: each(sources, 'held enough weightless silent listing:x'), ms: 30_000 }
+        : { see: '', ms: 100 },
+      { act: () => saved.resolve(), ms: 100 },
+    ]);
+    expect([disk.remembered, server.claim?.ping]).toEqual([remembered, undefined]);
     server.see(instancesOf(each(['x', 'y', 'z'], 'held enough weightless'), copies));
     await time.run(10_000);
     expect([server.partitions.holds(0), disk.fetches]).toEqual([true, [sources, ['x', 'y', 'z']]]);
@@ -143,5 +155,20 @@ it('only the sources answer, and one ping covers the copies that finish together
     expect(newcomer.claim?.held.length).toBeGreaterThan(count / 2);
     expect([...answering].sort()).toEqual(['a', 'b', 'c']);
     expect(serials.size).toBeLessThanOrEqual(2);
+  });
+});
+
+it('a server says whom it lists, and answers the first 64 pings, exactly with three copies or more', async () => {
+  const scenes = fc.record({
+    copies: fc.integer({ min: 1, max: 4 }),
+    ids: fc.uniqueArray(fc.integer({ min: 100, max: 999 }), { maxLength: 100, size: 'max' }),
+  });
+  await assertScenes(scenes, { inCi: 30 }, async ({ copies, ids }) => {
+    const see = ids.map((id) => `n${id} old weightless ping:${id}+me`).join();
+    const { claim } = (await play([{ copies, own: new Disk(noteWith()).own, see, ms: 100 }]))
+      .server;
+    const first = ids.map(String).sort().slice(0, 64);
+    expect(claim?.pongs?.keys().toArray()).toEqual(copies > 2 ? first : undefined);
+    expect(claim?.listed !== '').toBe(copies > 2);
   });
 });
