@@ -100,14 +100,20 @@ it('a copy that nobody answers leaves the note as it was, and is made again from
   });
 });
 
-it('a copy that resumes, or may lose its data, waits for no answer', async () => {
-  await assertScenes(fc.boolean(), { inCi: 4, corners: [true, false] }, async (mayLose) => {
-    const own = {
-      ...new Disk(noteWith('a', 'b')).own,
-      ...(mayLose && { startEmpty: 'always' as const }),
-    };
-    const { server } = await play([{ copies: 3, own, see: 'a held minority remembering silent' }]);
-    expect(server.partitions.holds(0)).toBe(true);
+it('a copy waits for an answer also from holders in maintenance, unless it resumes, is given up, or may be lost', async () => {
+  const kinds = ['is new', 'resumes', 'is given up', 'may be lost'] as const;
+  await assertScenes(fc.constantFrom(...kinds), { inCi: 4, corners: kinds }, async (kind) => {
+    const disk = new Disk(kind === 'resumes' ? noteWith('a', 'b') : undefined);
+    const own = { ...disk.own, startEmpty: kind === 'may be lost' ? 'always' : 'never' } as const;
+    const isLone = kind === 'resumes' || kind === 'is given up';
+    const see = isLone
+      ? 'a held minority remembering silent'
+      : each(['a', 'b'], 'held enough maintenance silent');
+    const { server } = await play([
+      { copies: 3, own, see },
+      { act: ({ partitions }) => kind === 'is given up' && partitions.giveUp() },
+    ]);
+    expect([disk.fetches.length, server.partitions.holds(0)]).toEqual([1, kind !== 'is new']);
   });
 });
 
