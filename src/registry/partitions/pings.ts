@@ -15,7 +15,7 @@ interface Wait {
   readonly serial: number;
   readonly members: readonly string[];
   readonly silentMax: number;
-  end(): void;
+  readonly end: () => void;
 }
 
 /** After this time, `acquire` runs again, with the holders that are usable by then. */
