@@ -238,3 +238,20 @@ it('the holders are no quorum by themselves until most of their group holds the 
     expect(server.partitions.quorumOf(0)).toBe(isMost ? majorityOf(copies) : copies);
   });
 });
+
+it('a sender that a reader has not asked counts as absent, so that each other holder must answer', async () => {
+  const senders = ['a', 'b', 'c'];
+  await assertScenes(
+    fc.constantFrom('', ...senders),
+    { inCi: 10, corners: ['', 'a'] },
+    async (left) => {
+      const seen = each(senders, 'held unsynced weightless');
+      const { server } = await play([
+        { copies: 3, own: { stored: [] }, see: `${seen}, x wanted` },
+        { see: `${seen}, x held`, ms: 10_000 },
+      ]);
+      const asked = ['me', 'x', ...senders.filter((one) => one !== left)];
+      expect(server.partitions.quorumOf(0, asked)).toBe(left === '' ? 3 : 4);
+    },
+  );
+});

@@ -97,6 +97,7 @@ it('after a restart during the creation, a partition serves exactly if the missi
     { copies: 3, copy: 'beside most of the copies' as const, founders: twoMissing },
     { copies: 3, copy: 'none' as const, founders: twoMissing },
     { copies: 3, copy: 'none' as const, founders: ['is missing'] as Fate[] },
+    { copies: 3, copy: 'none' as const, founders: ['has left empty'] as Fate[] },
     { copies: 3, copy: 'alone' as const, founders: ['has left with a copy'] as Fate[] },
     { copies: 3, copy: 'beside most of the copies' as const, founders: ['is missing'] as Fate[] },
   ];
@@ -129,7 +130,9 @@ it('after a restart during the creation, a partition serves exactly if the missi
       'beside most of the copies': count('is missing') < copies / 2,
       'beside all': true,
     }[copy];
-    expect((await play(steps)).server.partitions.holds(0)).toBe(serves);
+    const { partitions, claim } = (await play(steps)).server;
+    expect(partitions.holds(0)).toBe(serves);
+    if (copy !== 'none') expect(claim?.awaited.size === 0).toBe(serves);
     const giveUp: Step = { act: ({ partitions }) => partitions.giveUp() };
     disk.fetches.length = 0;
     expect((await play([...steps, giveUp])).server.partitions.holds(0)).toBe(true);

@@ -201,3 +201,19 @@ it('a server notes founders exactly if it has taken part in the creation, and ha
     expect(note && foundersIn(note)).toEqual(takesPart ? ['a', 'b', 'me', 'x'] : undefined);
   });
 });
+
+it('an unused disk copies nothing before it has joined the creation, and notes no founders if it is given up', async () => {
+  const scenes = fc.record({ copies: anyCopies, isAgreed: fc.boolean() });
+  await assertScenes(scenes, { inCi: 20 }, async ({ copies, isAgreed }) => {
+    const notes: string[] = [];
+    const disk = new Disk();
+    const own = { ...disk.own, saveNote: (text: string) => notes.push(text) };
+    const holders = each(names.slice(0, copies), 'count8 new held weightless');
+    const see = `${holders}, x count8 new weightless${isAgreed ? '' : ' listing:x'}`;
+    const { server, time } = await play([{ copies, count: 8, own, see }]);
+    expect(disk.fetches.length > 0).toBe(isAgreed);
+    server.partitions.giveUp();
+    await time.run(1_000);
+    expect(foundersIn(notes[0]) !== undefined).toBe(isAgreed);
+  });
+});

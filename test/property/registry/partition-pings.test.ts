@@ -169,7 +169,8 @@ it('a server says whom it lists, and answers the first 64 pings, exactly with th
     copies: fc.integer({ min: 1, max: 4 }),
     ids: fc.uniqueArray(fc.integer({ min: 100, max: 999 }), { maxLength: 100, size: 'max' }),
   });
-  await assertScenes(scenes, { inCi: 30 }, async ({ copies, ids }) => {
+  const corners = [{ copies: 3, ids: Array.from({ length: 70 }, (_, at) => 999 - at) }];
+  await assertScenes(scenes, { inCi: 30, corners }, async ({ copies, ids }) => {
     const see = ids.map((id) => `n${id} old weightless ping:${id}+me`).join();
     const { claim } = (await play([{ copies, own: new Disk(noteWith()).own, see, ms: 100 }]))
       .server;

@@ -188,3 +188,17 @@ it('a copy offers itself as a source only with most of its group, and publishes 
     },
   );
 });
+
+it('one of a few holders publishes its group exactly if another lacks its own, so that the members can resume', async () => {
+  const scenes = fc.record({ copies: fc.constantFrom(4, 5), lacksGroup: fc.boolean() });
+  await assertScenes(scenes, { inCi: 20 }, async ({ copies, lacksGroup }) => {
+    const { server } = await play([
+      { copies, own: { stored: [] }, see: 'a held enough', ms: 10_000 },
+      { see: `a held ${lacksGroup ? 'minority' : 'enough'}` },
+    ]);
+    expect([server.partitions.holds(0), server.claim?.groups.size]).toEqual([
+      true,
+      Number(lacksGroup),
+    ]);
+  });
+});
