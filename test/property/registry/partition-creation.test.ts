@@ -130,9 +130,10 @@ it('after a restart during the creation, a partition serves exactly if the missi
       'beside most of the copies': count('is missing') < copies / 2,
       'beside all': true,
     }[copy];
-    const { partitions, claim } = (await play(steps)).server;
-    expect(partitions.holds(0)).toBe(serves);
-    if (copy !== 'none') expect(claim?.awaited.size === 0).toBe(serves);
+    const { server } = await play(steps);
+    // A lost last copy is named as last seen, and not as awaited.
+    const namesOne = server.claim!.awaited.size + server.claim!.lastSeen.size > 0;
+    expect([server.partitions.holds(0), namesOne]).toEqual([serves, !serves]);
     const giveUp: Step = { act: ({ partitions }) => partitions.giveUp() };
     disk.fetches.length = 0;
     expect((await play([...steps, giveUp])).server.partitions.holds(0)).toBe(true);

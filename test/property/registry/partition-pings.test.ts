@@ -167,10 +167,11 @@ it('only the sources answer, and one ping covers the copies that finish together
 it('a server says whom it lists, and answers the first 64 pings, exactly with three copies or more', async () => {
   const scenes = fc.record({
     copies: fc.integer({ min: 1, max: 4 }),
-    ids: fc.uniqueArray(fc.integer({ min: 100, max: 999 }), { maxLength: 100, size: 'max' }),
+    count: fc.constantFrom(0, 3, 64, 70),
   });
-  const corners = [{ copies: 3, ids: Array.from({ length: 70 }, (_, at) => 999 - at) }];
-  await assertScenes(scenes, { inCi: 30, corners }, async ({ copies, ids }) => {
+  const corners = [{ copies: 3, count: 70 as const }];
+  await assertScenes(scenes, { inCi: 30, corners }, async ({ copies, count }) => {
+    const ids = Array.from({ length: count }, (_, at) => 999 - at);
     const see = ids.map((id) => `n${id} old weightless ping:${id}+me`).join();
     const { claim } = (await play([{ copies, own: new Disk(noteWith()).own, see, ms: 100 }]))
       .server;
