@@ -40,7 +40,8 @@ export class AwaitedSyncs {
   /** `group` includes this disk. */
   begin(partition: number, group: readonly string[]): void {
     this.#senders.set(partition, new Set(group));
-    const [count, announcedAt] = [group.length - 1, this.#clock.now() + refreshMs];
+    const count = group.length - 1;
+    const announcedAt = this.#clock.now() + refreshMs;
     const areFew = count > 0 && count <= Math.ceil(this.#view.assignment.copies / 2);
     if (areFew) this.#fewSenders.set(partition, { count, announcedAt });
     else this.#fewSenders.delete(partition);

@@ -66,7 +66,7 @@ export class Founders {
     if (this.#isOver || (age !== 'new' && age !== 'old')) return;
     const peers = [...this.#view.holders.byMember.values()];
     const hasEnded = peers.some(isPastCreation);
-    // A note that keeps its founders for an unconfirmed copy must name one that knows of the end.
+    // An unconfirmed copy keeps the founders in the note. They must include the instance that says the creation is over.
     if (!hasEnded || this.#members.size > 0)
       for (const { member } of peers) this.#members.add(member);
     const isPending = ({ claim }: Peer): boolean => claim.creation?.hasUnconfirmed === true;
