@@ -5,8 +5,8 @@ import { internalsOf } from '../../node/internals.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { acceptedFormat } from './accepted-format.ts';
 import { metricsOf } from './node-metrics.ts';
-import { collectInto } from './prom-client.ts';
-import type { PromRegistry } from './prom-client.ts';
+import { collectInto } from './prometheus-client.ts';
+import type { PromRegistry } from './prometheus-client.ts';
 import { contentTypes, textOf } from './text-format.ts';
 
 /** The body and the content type of a response to Prometheus. */
@@ -37,20 +37,20 @@ export async function metricsText(node: FolkmootNode, accept?: string): Promise<
 }
 
 /**
- * Adds the metrics of a node to a `prom-client` registry. The registry reads the metrics at each scrape. They replace
- * the metrics of a node that has ended.
+ * Adds the metrics of a node to a registry of `@prometheus-io/client`. The registry reads the metrics at each scrape.
+ * They replace the metrics of a node that has ended.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node, or if `register` is not a registry.
  * @example
  * ```ts
- * import { register } from 'prom-client';
+ * import { register } from '@prometheus-io/client';
  *
  * registerMetrics(node, register);
  * ```
  */
 export function registerMetrics(node: FolkmootNode, register: PromRegistry): void {
   if (typeof register?.registerMetric !== 'function') {
-    throw optionError('register', register, 'Give a Registry of prom-client.');
+    throw optionError('register', register, 'Give a Registry of @prometheus-io/client.');
   }
   collectInto(register, metricsOf(node), internalsOf(node).idSuffix !== undefined);
 }

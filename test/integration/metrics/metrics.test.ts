@@ -1,4 +1,4 @@
-/** The metrics of a node, as a scraper, an embedding program and its prom-client get them. */
+/** The metrics of a node, as a scraper, an embedding program and its Prometheus client get them. */
 
 import { Resolver } from 'node:dns/promises';
 import { createNode, formatAddress } from 'folkmoot';
@@ -7,7 +7,7 @@ import { serveConsulHttp } from 'folkmoot/consul-http';
 import { serveDns } from 'folkmoot/dns';
 import { metricsText, registerMetrics } from 'folkmoot/metrics';
 import { createRegistry } from 'folkmoot/registry';
-import { AggregatorRegistry, Counter, Registry } from 'prom-client';
+import { AggregatorRegistry, Counter, Registry } from '@prometheus-io/client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { risingIn, valuesIn } from '../../support/results/metric-lines.ts';
 import { startHost } from '../../support/nodes/folkmoot-host.ts';
@@ -88,7 +88,7 @@ it('the metrics count DNS queries by their response code', async () => {
   expect(values.get('folkmoot_dns_queries_total{rcode="NXDOMAIN"}')).toBe(1);
 });
 
-describe('a registry of prom-client', () => {
+describe('a registry of @prometheus-io/client', () => {
   it.each([Registry.PROMETHEUS_CONTENT_TYPE, Registry.OPENMETRICS_CONTENT_TYPE] as const)(
     'serves Folkmoot’s metrics beside its own, merged or not, as %s',
     async (contentType) => {

@@ -12,7 +12,7 @@ function run(program: string): string {
     import { createNode, leaveOnExit, stopOnSignals } from 'folkmoot';
     import { registerMetrics } from 'folkmoot/metrics';
     import { createRegistry } from 'folkmoot/registry';
-    import { register } from 'prom-client';
+    import { register } from '@prometheus-io/client';
     const create = () => createNode({ bind: '127.0.0.1:0', logger: false });
     const nodes = [];
     async function load(use) {
@@ -28,7 +28,7 @@ function run(program: string): string {
       setInterval(() => undefined, 1000);
       process.kill(process.pid, 'SIGTERM');
     }`;
-  using project = new HostProject({ 'app.mjs': prelude + program }, ['folkmoot', 'prom-client']);
+  using project = new HostProject({ 'app.mjs': prelude + program }, ['folkmoot', '@prometheus-io/client']);
   return project.node(['--expose-gc', 'app.mjs']).trim();
 }
 

@@ -16,7 +16,9 @@ export class HostProject implements Disposable {
     mkdirSync(this.path('node_modules'));
     for (const name of links) {
       const target = name === 'folkmoot' ? repository : join(repository, 'node_modules', name);
-      symlinkSync(target, this.path(`node_modules/${name}`));
+      const link = this.path(`node_modules/${name}`);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(target, link);
     }
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(this.path(name)), { recursive: true });

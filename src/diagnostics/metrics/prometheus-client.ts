@@ -1,4 +1,4 @@
-/** Adapts the metrics of a node to a `prom-client` registry, without importing that package. */
+/** Adapts the metrics of a node to a registry of `@prometheus-io/client`, without importing that package. */
 
 import { flatSamples } from './flat-samples.ts';
 import type { MetricDescription, MetricValues } from './metric.ts';
@@ -7,26 +7,26 @@ import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
 /**
- * The part of a prom-client `Registry` that Folkmoot uses. The parameter has the type `never`, so that Folkmoot does
- * not have to import the metric types of prom-client.
+ * The part of the client's `Registry` that Folkmoot uses. The parameter has the type `never`, so that Folkmoot does
+ * not have to import the metric types of the client.
  */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
 
-/** Further methods of prom-client's `Registry`. A user's own {@link PromRegistry} may lack them. */
+/** Further methods of the client's `Registry`. A user's own {@link PromRegistry} may lack them. */
 interface ReplacingRegistry extends PromRegistry {
   getSingleMetric?(name: string): Partial<Collector> | undefined;
   removeSingleMetric?(name: string): void;
 }
 
-/** The part of a metric's interface that a prom-client registry uses. */
+/** The part of a metric's interface that the client's registry uses. */
 class Collector {
-  /** The metric's name. It must be writable: in OpenMetrics mode, prom-client strips `_total` from this field. */
+  /** The metric's name. It must be writable: in OpenMetrics mode, the client strips `_total` from this field. */
   name: string;
   readonly help: string;
   readonly type: MetricDescription['type'];
-  /** How prom-client combines the values from the processes of a Node.js cluster. */
+  /** How the client combines the values from the processes of a Node.js cluster. */
   readonly aggregator: 'sum' | 'max';
   readonly #own: string;
   readonly #source: NodeMetrics;
@@ -47,7 +47,7 @@ class Collector {
   }
 
   async get(): Promise<object> {
-    // prom-client calls `get` on all metrics at once. All these calls share one read of the node's statistics.
+    // The client calls `get` on all metrics at once. All these calls share one read of the node's statistics.
     const values = await this.#source.read();
     const own = values.find(({ name }) => name === this.#own);
     const { name, help, type, aggregator } = this;
@@ -76,10 +76,10 @@ export function collectInto(
   isShared: boolean,
 ): void {
   for (const { name } of metrics) {
-    // prom-client refuses a name twice, and its registry outlives the reloads of a development server.
+    // The client refuses a name twice, and its registry outlives the reloads of a development server.
     if (register.getSingleMetric?.(name)?.hasNodeEnded) register.removeSingleMetric?.(name);
   }
-  // The cast is safe, because prom-client uses only the properties and methods that `Collector` implements.
+  // The cast is safe, because the client uses only the properties and methods that `Collector` implements.
   for (const metric of metrics)
     register.registerMetric(new Collector(metric, source, isShared) as never);
 }
