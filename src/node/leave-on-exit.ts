@@ -5,6 +5,8 @@ import { constants } from 'node:os';
 import { optionError } from '../options/option-error.ts';
 import { ownMark } from '../system/processes/signals.ts';
 import type { StopSignal } from '../system/processes/signals.ts';
+import { disposableFunction } from '../utils/disposable-function.ts';
+import type { DisposableFunction } from '../utils/disposable-function.ts';
 import type { FolkmootNode } from './api.ts';
 import { internalsOf } from './internals.ts';
 
@@ -35,9 +37,9 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * process.on('SIGTERM', () => server.close());
  * ```
  */
-export function leaveOnExit(node: FolkmootNode): () => void {
+export function leaveOnExit(node: FolkmootNode): DisposableFunction {
   const { commands, leaveOnSimulatedExit, onClose } = internalsOf(node);
-  if (leaveOnSimulatedExit !== undefined) return leaveOnSimulatedExit();
+  if (leaveOnSimulatedExit !== undefined) return disposableFunction(leaveOnSimulatedExit());
   const { leaveSync } = commands;
   if (leaveSync === undefined) {
     const remedy =
@@ -49,7 +51,7 @@ export function leaveOnExit(node: FolkmootNode): () => void {
   const undo = (): void => watch.delete(guest);
   watch.add(guest);
   onClose.add(guest, undo);
-  return undo;
+  return disposableFunction(undo);
 }
 
 class ExitWatch {

@@ -5,6 +5,7 @@ import type { EngineStats } from '../../core/engine-stats.ts';
 import type { LocalState } from '../../core/engine.ts';
 import type { Address } from '../../model/addresses/address.ts';
 import type { Member, MemberStatus } from '../../model/members/member.ts';
+import type { DisposableFunction } from '../../utils/disposable-function.ts';
 import type { SimulatedEventListener } from './event-log.ts';
 import type { UserOutputListener } from './user-output.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
@@ -47,9 +48,9 @@ export interface NodeView {
   /** The total number of events of this kind. */
   eventCount(kind: SimulatedEventKind): number;
   /** Calls `listener` with each future member event. Returns a function that unsubscribes. */
-  onEvent(listener: SimulatedEventListener): () => void;
+  onEvent(listener: SimulatedEventListener): DisposableFunction;
   /** Subscribes to user events, queries, query responses and service changes. Returns a function that unsubscribes. */
-  onOutput(listener: UserOutputListener): () => void;
+  onOutput(listener: UserOutputListener): DisposableFunction;
   /** Sets the function that supplies the health check results of this node's services. Default: no function. */
   answerOutputs(listener: OutputsListener | undefined): void;
 }

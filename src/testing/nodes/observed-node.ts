@@ -5,6 +5,8 @@ import type { LocalState } from '../../core/engine.ts';
 import type { EngineOptions } from '../../core/options.ts';
 import type { Address } from '../../model/addresses/address.ts';
 import type { Member, MemberStatus } from '../../model/members/member.ts';
+import { disposableFunction } from '../../utils/disposable-function.ts';
+import type { DisposableFunction } from '../../utils/disposable-function.ts';
 import { SimulatedEventLog } from './event-log.ts';
 import type { SimulatedEventListener } from './event-log.ts';
 import { Listeners } from './listeners.ts';
@@ -67,12 +69,12 @@ export abstract class ObservedNode {
     return this.log.count(kind);
   }
 
-  onEvent(listener: SimulatedEventListener): () => void {
-    return this.log.listen(listener);
+  onEvent(listener: SimulatedEventListener): DisposableFunction {
+    return disposableFunction(this.log.listen(listener));
   }
 
-  onOutput(listener: UserOutputListener): () => void {
-    return this.outputListeners.listen(listener);
+  onOutput(listener: UserOutputListener): DisposableFunction {
+    return disposableFunction(this.outputListeners.listen(listener));
   }
 
   answerOutputs(listener: OutputsListener | undefined): void {

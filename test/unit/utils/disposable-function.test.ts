@@ -1,0 +1,18 @@
+import { expect, it, vi } from 'vitest';
+
+import { disposableFunction } from '../../../src/utils/disposable-function.ts';
+
+it('stops when it is called', () => {
+  const stop = vi.fn();
+  disposableFunction(stop)();
+  expect(stop).toHaveBeenCalledOnce();
+});
+
+it('stops at the end of a block with `using`', () => {
+  const stop = vi.fn();
+  {
+    using _stop = disposableFunction(stop);
+    expect(stop).not.toHaveBeenCalled();
+  }
+  expect(stop).toHaveBeenCalledOnce();
+});
