@@ -26,3 +26,10 @@ it('each archive and image that a page or manifest names has the version of the 
 it('no page installs the package by its name, because it is not on npm', () => {
   expect(found(/npm (?:install|i) (?:--global |-g )?folkmoot\b/g)).toEqual([]);
 });
+
+it('test/last-release.json names the latest release of the changelog', () => {
+  const text = (name: string): string => files.find(({ path }) => path === name)?.text ?? '';
+  const heading = /^## (?<version>[\d.]+) \([\d-]+, commit (?<commit>\w+)\)$/m;
+  const latest = heading.exec(text('CHANGELOG.md'))?.groups;
+  expect(JSON.parse(text('test/last-release.json'))).toEqual({ ...latest });
+});
