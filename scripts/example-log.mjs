@@ -1,16 +1,15 @@
-/** `npm run example:log`: installs and builds what is missing or stale, compiles the example and runs it. */
+/** `npm run example:log`: installs and builds what is missing or stale, and runs the example. */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compileLogExample, ensureBuilt, ensurePackages } from './packages.mjs';
+import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { root } from './run.mjs';
 
-const main = join(root, '.cache', 'examples', 'distributed-log', 'main.js');
+const main = join(root, 'examples', 'distributed-log', 'main.ts');
 
 try {
   ensurePackages();
   ensureBuilt();
-  compileLogExample();
 } catch (error) {
   console.error(error.message);
   process.exit(1);

@@ -1,7 +1,6 @@
-/** The example that runs the check machine compiles, and prints its verdicts. */
+/** The example that runs the check machine prints its verdicts. */
 // @module-tag long
 
-import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/processes/child.ts';
@@ -10,9 +9,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 describe('the example of the check machine', () => {
   it('prints its verdicts, and exits', async () => {
-    const tsc = `${root}node_modules/typescript/bin/tsc`;
-    execFileSync(process.execPath, [tsc, '-p', 'examples/tsconfig.json'], { cwd: root });
-    const args = [`${root}.cache/examples/check-machine.mjs`];
+    const args = [`${root}examples/check-machine.mts`];
     await using child = new Child({ command: process.execPath, args });
     await child.ended;
     expect(child.process.exitCode).toBe(0);

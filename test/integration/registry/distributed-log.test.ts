@@ -3,13 +3,9 @@
 
 import { rmSync } from 'node:fs';
 
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
-import {
-  LogCluster,
-  compileLogExample,
-  runExample,
-} from '../../support/example-logs/log-server.ts';
+import { LogCluster, runExample } from '../../support/example-logs/log-server.ts';
 import {
   expectAllAgree,
   expectLogSurvives,
@@ -18,8 +14,6 @@ import {
 import { waitFor } from '../../support/results/wait-for.ts';
 
 describe('the distributed log', () => {
-  beforeAll(() => compileLogExample());
-
   it(
     'has every acknowledged record on every live server, once, after two were killed, two added, one came back and one left',
     // Each wait in it has a deadline of its own.

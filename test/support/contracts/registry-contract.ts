@@ -319,10 +319,7 @@ export function describeRegistry(contract: Contract): void {
 
       it('carries the log example, changed in one line, while its servers are killed and cut off', async () => {
         const { server } = world as Required<World>;
-        await using cluster = new LogCluster(
-          3,
-          await moveLogExample(await world.processSetting('log')),
-        );
+        await using cluster = new LogCluster(3, moveLogExample(await world.processSetting('log')));
         await expectLogSurvives(cluster, {
           records: 40,
           also: async (producer) => {

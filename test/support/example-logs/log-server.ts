@@ -1,10 +1,8 @@
 /** The servers and the producer of examples/distributed-log as processes, as its reader would start them. */
 
-import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 
 import { parseRecords } from '../../../examples/distributed-log/record.ts';
 import type { LogRecord } from '../../../examples/distributed-log/record.ts';
@@ -14,7 +12,7 @@ import { makeFolder, removeFolder } from '../machine/temporary-folder.ts';
 import { waitFor } from '../results/wait-for.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const main = join(root, '.cache', 'examples', 'distributed-log', 'main.js');
+const main = join(root, 'examples', 'distributed-log', 'main.ts');
 const ip = '127.0.0.1';
 
 /** A line of the producer's journal. */
@@ -27,30 +25,22 @@ export interface Acknowledged {
   readonly attempts: number;
 }
 
-/** Compiles the example, and so checks its types. */
-export async function compileLogExample(folder = dirname(main)): Promise<void> {
-  const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const project = join('examples', 'distributed-log', 'tsconfig.json');
-  await promisify(execFile)(process.execPath, [tsc, '-p', project, '--outDir', folder], {
-    cwd: root,
-  });
-}
-
 /** Makes a copy of the example in which one line is changed, to open another registry. Returns its program. */
-export async function moveLogExample(to: {
+export function moveLogExample(to: {
   readonly module: string;
   readonly open: string;
   readonly options: object;
-}): Promise<string> {
-  const folder = `${dirname(main)}-${to.open}`;
-  await compileLogExample(folder);
-  const file = join(folder, 'registry.js');
+}): string {
+  // Only inside the repository does the copy find the package by its name.
+  const folder = join(root, '.cache', 'examples', `distributed-log-${to.open}`);
+  cpSync(dirname(main), folder, { recursive: true });
+  const file = join(folder, 'registry.ts');
   const line = `return (await import('${to.module}')).${to.open}({ ...${JSON.stringify(to.options)}, name: node.name });`;
   writeFileSync(
     file,
     readFileSync(file, 'utf8').replace('return createRegistry(node);', () => line),
   );
-  return join(folder, 'main.js');
+  return join(folder, 'main.ts');
 }
 
 /** Runs the example with any arguments. */
