@@ -8,7 +8,7 @@ import { request } from 'undici';
 import { registerResolver } from 'folkmoot/grpc';
 import type { ResolverOptions } from 'folkmoot/grpc';
 import { RegistryAgent } from 'folkmoot/http';
-import { connect } from 'folkmoot/net';
+import { createSocket } from 'folkmoot/net';
 import type { Registry, ResolveOptions } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import type { RegistryDispatcherOptions } from 'folkmoot/undici';
@@ -62,7 +62,7 @@ const httpClients: Readers = {
   },
   'a socket': (registry) => ({
     call: async () => {
-      const socket = connect(registry, 'web');
+      const socket = createSocket(registry, 'web').connect();
       await once(socket, 'connect');
       socket.destroy();
     },

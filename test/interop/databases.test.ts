@@ -4,7 +4,7 @@
 import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 
-import { connect, createSocket } from 'folkmoot/net';
+import { createSocket } from 'folkmoot/net';
 import type { ServiceReader } from 'folkmoot/net';
 import { createRegistry } from 'folkmoot/registry';
 import { AbstractConnector, Redis } from 'ioredis';
@@ -31,7 +31,7 @@ it.skipIf(postgresFolder === undefined)(
     await using first = await startPostgres();
     await using second = await startPostgres();
     const old = await registry.register('db', { id: 'first', address, port: first.port });
-    const stream = () => connect(registry, 'db', { waitMs: 60_000 });
+    const stream = () => createSocket(registry, 'db', { waitMs: 60_000 });
     const pool = new pg.Pool({ user: 'postgres', keepAlive: true, stream });
     pool.on('error', () => undefined);
     const portOfServer = async (): Promise<unknown> =>
@@ -54,7 +54,7 @@ it.skipIf(postgresFolder === undefined)(
 it('pg reports a service without an instance', async () => {
   await using node = await embed('app');
   const registry = await createRegistry(node);
-  const client = new pg.Client({ user: 'postgres', stream: () => connect(registry, 'db') });
+  const client = new pg.Client({ user: 'postgres', stream: () => createSocket(registry, 'db') });
   await expect(client.connect()).rejects.toMatchObject({ code: 'ERR_NO_INSTANCE' });
 });
 
@@ -70,7 +70,7 @@ it.skipIf(redisProgram === undefined)('ioredis follows Redis to another server',
     }
 
     async connect() {
-      return (this.stream = connect(registry, 'cache') as unknown as Socket);
+      return (this.stream = createSocket(registry, 'cache').connect() as unknown as Socket);
     }
   }
   const redis = new Redis({ Connector: ByName, maxRetriesPerRequest: null });

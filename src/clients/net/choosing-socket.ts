@@ -4,7 +4,6 @@ import { connect, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { FailedAttempt } from '../routing/upstream.ts';
 import { Dial } from './dial.ts';
 import type { Route } from './dial.ts';
 import { Link } from './link.ts';
@@ -43,13 +42,8 @@ export class ChoosingSocket extends RedialingSocket {
       canMove: () => !this.isAttempting || !isUnderTls(this),
       attempt: (instance) => this.#try(instance),
       fail: (error) => this.destroyNow(error),
-      errorOf: (failures) => this.errorOf(failures, this.#route),
     });
     return this;
-  }
-
-  protected errorOf(failures: readonly FailedAttempt[], { upstream }: Route): Error {
-    return upstream.unreached(failures);
   }
 
   protected attemptFailed(error: Error): void {

@@ -12,14 +12,13 @@ import { Router } from '../routing/router.ts';
 import type { Upstream } from '../routing/upstream.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
-import { EarlySocket } from './early-socket.ts';
 import { demandSocketInternals } from './node-internals.ts';
 import type { ServiceSocket } from './service-socket.ts';
 
 /** Maximum number of different sets of options whose `Router` is kept for one registry. */
 const routersMax = 64;
 
-/** The options of `createSocket` and `connect`. They mean the same as for the HTTP clients. */
+/** The options of `createSocket`. They mean the same as for the HTTP clients. */
 export type ConnectOptions = Pick<ClientOptions, (typeof sharedOptions)[number]> & {
   /** The key for rendezvous hashing. Connections with the same key go to the same instance. */
   readonly rendezvousKey?: string;
@@ -68,20 +67,6 @@ export function createSocket(
   return new ChoosingSocket(routeOf(registry, name, options));
 }
 
-/**
- * Like {@link createSocket}, but the socket connects at once, as with `net.connect`. If no instance accepts, the error
- * has the code `ERR_NO_INSTANCE`.
- *
- * @throws FolkmootError `ERR_OPTION`.
- */
-export function connect(
-  registry: ServiceReader,
-  name: string,
-  options: ConnectOptions = {},
-): ServiceSocket {
-  return new EarlySocket(routeOf(registry, name, options));
-}
-
 function routeOf(registry: ServiceReader, name: string, options: ConnectOptions): Route {
   demandSocketInternals();
   demandRegistry(registry, 'resolve');
@@ -100,18 +85,15 @@ function routeOf(registry: ServiceReader, name: string, options: ConnectOptions)
 
 function narrowed(route: Route, where: Where): Omit<Route, 'key'> {
   const { router, upstream, options } = route;
-  const routes = narrowedRoutes.get(where) ?? new WeakMap<Upstream, Omit<Route, 'key'>>();
-  const known = routes.get(upstream) ?? {
+  const routes = narrowedRoutes.getOrInsertComputed(where, () => new WeakMap());
+  return routes.getOrInsertComputed(upstream, () => ({
     ...route,
     upstream: router.upstreamWith(upstream.target, options),
-  };
-  narrowedRoutes.set(where, routes.set(upstream, known));
-  return known;
+  }));
 }
 
 function routerOf(registry: ServiceReader, options: ResolvedClientOptions): Router {
-  const known = routers.get(registry) ?? new BoundedMap<string, Router>(routersMax);
-  routers.set(registry, known);
+  const known = routers.getOrInsertComputed(registry, () => new BoundedMap(routersMax));
   const key = JSON.stringify(options);
   const router = known.get(key) ?? new Router(registry, options);
   known.set(key, router);

@@ -27,8 +27,6 @@ export interface Caller {
   /** Ends the current attempt, if there is one, and begins the next. */
   attempt(instance: ServiceInstance): void;
   fail(error: Error): void;
-  /** Creates the error for attempts that have all failed. */
-  errorOf(failures: readonly FailedAttempt[]): Error;
 }
 
 class Attempt extends InFlight {
@@ -93,7 +91,7 @@ export class Dial {
       const next = this.#caller.canMove()
         ? (upstream.retry(this.#failures, key) ?? this.#slow.shift())
         : undefined;
-      if (next === undefined) throw this.#caller.errorOf(this.#failures);
+      if (next === undefined) throw upstream.unreached(this.#failures);
       this.#try(next);
     });
   }

@@ -1,6 +1,6 @@
 /** The public exports of `folkmoot/net`, which connects a socket to a service by name. */
 
-export { connect, createSocket } from './connect.ts';
+export { createSocket } from './connect.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ConnectOptions } from './connect.ts';

@@ -20,7 +20,7 @@ interface InstancePool {
   readonly instance: ServiceInstance;
   readonly origin: string;
   readonly servername: string | undefined;
-  /** `false` if the request forbids HTTP/2, as `fetch` of Node.js does through undici 8. */
+  /** `false` if the request forbids HTTP/2, as a caller with undici 6 or 7 does. */
   readonly allowH2: boolean | undefined;
   /** The sequence number of the last request that used the pool. */
   usedBy: number;

@@ -124,7 +124,7 @@ export class RegistryDispatcher extends Agent {
     ),
   );
 
-  /** Works like undici's `compose`. The result also works with the built-in `fetch` of every Node.js version. */
+  /** Works like undici's `compose`. The result also serves a dependency that has its own undici 6 or 7. */
   override compose(
     ...interceptors: (Interceptor | Interceptor[])[]
   ): Dispatcher.ComposedDispatcher {

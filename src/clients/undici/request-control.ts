@@ -5,9 +5,6 @@ import type { Dispatcher } from 'undici';
 
 type Controller = Dispatcher.DispatchController;
 
-/** The undici controller of one attempt. Undici's legacy handler interface provides only the `abort` method. */
-export type AttemptControl = Pick<Controller, 'abort'> & Partial<Controller>;
-
 interface Aborted {
   /** Called once, when the caller aborts the request. */
   aborted(reason: Error): void;
@@ -18,7 +15,7 @@ interface Aborted {
  * this class remembers an abort or a pause, and forwards it when the response begins.
  */
 export class RequestControl implements Controller {
-  #attempt: AttemptControl | undefined;
+  #attempt: Controller | undefined;
   #isPaused = false;
   #reason: Error | null = null;
   readonly #request: Aborted;
@@ -27,11 +24,11 @@ export class RequestControl implements Controller {
     this.#request = request;
   }
 
-  set attempt(attempt: AttemptControl | undefined) {
+  set attempt(attempt: Controller | undefined) {
     this.#attempt = attempt;
     if (attempt === undefined) return;
     if (this.#reason !== null) attempt.abort(this.#reason);
-    else if (this.#isPaused) attempt.pause?.();
+    else if (this.#isPaused) attempt.pause();
   }
 
   get aborted(): boolean {
@@ -72,11 +69,11 @@ export class RequestControl implements Controller {
 
   pause(): void {
     this.#isPaused = true;
-    this.#attempt?.pause?.();
+    this.#attempt?.pause();
   }
 
   resume(): void {
     this.#isPaused = false;
-    this.#attempt?.resume?.();
+    this.#attempt?.resume();
   }
 }

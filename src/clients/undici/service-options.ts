@@ -13,7 +13,7 @@ import { boolean, checked, integer, optional, readOptions } from '../../options/
 import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 import { parseInteger } from '../../options/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { demandRealUndici } from './real-undici.ts';
+import { demandUndici } from './undici-version.ts';
 
 /** The options of `registryInterceptor`. `registryDispatcher` takes them too. */
 export interface RegistryInterceptorOptions extends ClientOptions {
@@ -98,7 +98,7 @@ export function resolveServiceOptions(
   options: RegistryInterceptorOptions,
   others: readonly string[] = [],
 ): ResolvedServiceOptions {
-  demandRealUndici();
+  demandUndici();
   refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
   return {
     ...resolveClientOptions(options),

@@ -163,5 +163,5 @@ function outermost(server: FastifyInstance): FastifyInstance {
 Object.assign(folkmoot, {
   [Symbol.for('skip-override')]: true,
   [Symbol.for('fastify.display-name')]: 'folkmoot',
-  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '^4.23.0 || 5.x' },
+  [Symbol.for('plugin-meta')]: { name: 'folkmoot', fastify: '5.x' },
 });

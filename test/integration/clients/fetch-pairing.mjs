@@ -1,21 +1,13 @@
-/**
- * Calls a service through every `fetch` and every kind of dispatcher, and prints the responses as JSON. The
- * argument names the package that stands in for `undici`.
- */
+/** Calls a service through every `fetch` and every kind of dispatcher, and prints the responses as JSON. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { register } from 'node:module';
 import { gzipSync } from 'node:zlib';
 
-const undiciUrl = JSON.stringify(import.meta.resolve(process.argv[2]));
-const hook = `export const resolve = (name, context, next) => next(name === 'undici' ? ${undiciUrl} : name, context);`;
-register(`data:text/javascript,${encodeURIComponent(hook)}`);
-
-const undici = await import('undici');
-const { createNode } = await import('folkmoot');
-const { createRegistry } = await import('folkmoot/registry');
-const { registryDispatcher, registryInterceptor } = await import('folkmoot/undici');
+import { createNode } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+import { registryDispatcher, registryInterceptor } from 'folkmoot/undici';
+import * as undici from 'undici';
 
 const server = createServer(async (request, response) => {
   if (request.url === '/moved') return response.writeHead(307, { location: '/' }).end();

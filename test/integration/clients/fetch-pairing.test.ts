@@ -1,4 +1,4 @@
-/** The built-in `fetch` of this Node.js, and undici's own, work with each supported major version of undici. */
+/** The built-in `fetch` of this Node.js, and undici's own, work with every kind of dispatcher. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -9,13 +9,8 @@ import { expect, it } from 'vitest';
 
 const program = fileURLToPath(new URL('fetch-pairing.mjs', import.meta.url));
 
-/** The built-in `fetch` takes no dispatcher of undici 6. */
-const packages = ['undici-7', 'undici'];
-
-it.each(packages)('fetch reaches services and other hosts through %s', async (name) => {
-  const { stdout } = await promisify(execFile)(process.execPath, [program, name], {
-    timeout: 50_000,
-  });
+it('fetch reaches services and other hosts', async () => {
+  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 50_000 });
   const results = Object.entries(JSON.parse(stdout) as object);
   expect(results).toHaveLength(8);
   const expected = ['record a=1,b=2', 'record a=1,b=2', 'ERR_NO_INSTANCE'];

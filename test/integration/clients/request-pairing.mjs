@@ -1,18 +1,12 @@
 /**
  * Calls a service and another host through undici's `request` and each `fetch`, with every kind of dispatcher, and
- * prints the answers as JSON. The arguments name the package that stands in for `undici`, and the undici that makes
- * the process's first global dispatcher: `node` or `package`.
+ * prints the answers as JSON. The argument names the undici that makes the process's first global dispatcher: `node`
+ * or `package`.
  */
 
 import { once } from 'node:events';
-import { register } from 'node:module';
 
-const [name, first] = process.argv.slice(2);
-const undiciUrl = JSON.stringify(import.meta.resolve(name));
-const hook = `export const resolve = (name, context, next) => next(name === 'undici' ? ${undiciUrl} : name, context);`;
-register(`data:text/javascript,${encodeURIComponent(hook)}`);
-
-if (first === 'node') await fetch('data:,');
+if (process.argv[2] === 'node') await fetch('data:,');
 const undici = await import('undici');
 // This comes after undici, because importing it loads the undici of Node.js too.
 const { createServer } = await import('node:http');
@@ -40,8 +34,6 @@ const callers = {
   "undici's fetch": async (...args) => (await undici.fetch(...args)).text(),
   "Node's fetch": async (...args) => (await fetch(...args)).text(),
 };
-// Node.js 26 has undici 8, whose `fetch` works with no dispatcher of undici 6, not even with a plain `Agent`.
-if (name === 'undici-6') delete callers["Node's fetch"];
 const results = {};
 for (const [kind, dispatcher] of Object.entries(dispatchers)) {
   for (const [caller, call] of Object.entries(callers)) {

@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { Server } from '@grpc/grpc-js';
 import { createNode } from 'folkmoot';
-import { connect, createSocket } from 'folkmoot/net';
+import { createSocket } from 'folkmoot/net';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
@@ -23,9 +23,9 @@ it.each(['_parent', '_undestroy'])('a socket by name names a missing %s', async 
   });
   Object.setPrototypeOf(Socket.prototype, hiding);
   try {
-    for (const open of [createSocket, connect]) {
-      expect(() => open(registry, 'db')).toThrow(`needs the private member ${name} of net.Socket`);
-    }
+    expect(() => createSocket(registry, 'db')).toThrow(
+      `needs the private member ${name} of net.Socket`,
+    );
   } finally {
     Object.setPrototypeOf(Socket.prototype, Duplex.prototype);
   }

@@ -3,7 +3,6 @@
 import { createServer } from 'node:http';
 
 import Fastify from 'fastify';
-import Fastify4 from 'fastify-4';
 import folkmoot from 'folkmoot/fastify';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry, ServeOptions } from 'folkmoot/registry';
@@ -27,18 +26,15 @@ async function byServe(registry: Registry, host: string, options: ServeOptions) 
   return server;
 }
 
-const byPlugin =
-  (create: typeof Fastify): typeof byServe =>
-  async (registry, host, options) => {
-    const app = create().register(folkmoot, { registry, service: 'web', ...options });
-    await app.listen({ host, port: 0 });
-    return app.server;
-  };
+const byPlugin: typeof byServe = async (registry, host, options) => {
+  const app = Fastify().register(folkmoot, { registry, service: 'web', ...options });
+  await app.listen({ host, port: 0 });
+  return app.server;
+};
 
 describe.skipIf(!hasIpv6).each([
   ['serve', byServe],
-  ['Fastify 5', byPlugin(Fastify)],
-  ['Fastify 4', byPlugin(Fastify4 as unknown as typeof Fastify)],
+  ['Fastify', byPlugin],
 ])('with %s', (_, offer) => {
   it.concurrent.each([
     ['0.0.0.0', '[::1]', {}, 'ECONNREFUSED', 1],

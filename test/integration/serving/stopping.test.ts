@@ -8,7 +8,6 @@ import * as net from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 
 import Fastify from 'fastify';
-import Fastify4 from 'fastify-4';
 import folkmoot from 'folkmoot/fastify';
 import type { Registry } from 'folkmoot/registry';
 import { Client } from 'undici';
@@ -32,16 +31,14 @@ const byServe: Offer = async (registry, handler, isHttp2) => {
   return server;
 };
 
-const byPlugin =
-  (create: typeof Fastify): Offer =>
-  async (registry, handler, isHttp2) => {
-    const app = create(isHttp2 ? ({ http2: true, https: certificates.server } as object) : {});
-    await app.register(folkmoot, { registry, service: 'web', ...options });
-    app.all('/', (request, reply) => handler(request.raw, reply.hijack().raw));
-    await app.listen({ host: ip, port: 0 });
-    await app.folkmoot.get('web')?.registered;
-    return app.server;
-  };
+const byPlugin: Offer = async (registry, handler, isHttp2) => {
+  const app = Fastify(isHttp2 ? ({ http2: true, https: certificates.server } as object) : {});
+  await app.register(folkmoot, { registry, service: 'web', ...options });
+  app.all('/', (request, reply) => handler(request.raw, reply.hijack().raw));
+  await app.listen({ host: ip, port: 0 });
+  await app.folkmoot.get('web')?.registered;
+  return app.server;
+};
 
 /** Returns a handler that keeps the responses for the test to end. */
 function holding(): { handler: Handler; held: http.ServerResponse[] } {
@@ -51,8 +48,7 @@ function holding(): { handler: Handler; held: http.ServerResponse[] } {
 
 describe.concurrent.each<[string, Offer]>([
   ['serve', byServe],
-  ['Fastify 5', byPlugin(Fastify)],
-  ['Fastify 4', byPlugin(Fastify4 as never)],
+  ['Fastify', byPlugin],
 ])('a stop with %s', (_, offer) => {
   it('lets a slow reader finish its download', async () => {
     await using one = await member();

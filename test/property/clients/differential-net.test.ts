@@ -11,7 +11,7 @@ import * as tls from 'node:tls';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
-import { connect, createSocket } from '../../../src/clients/net/index.ts';
+import { createSocket } from '../../../src/clients/net/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { certificates } from '../../support/tls/certificates.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
@@ -53,7 +53,6 @@ const mild = names.filter((name) => !/^(?:end|destroy)/.test(name));
 const batches = fc.array(fc.constantFrom(...names, ...mild, 'write', 'write'), { maxLength: 4 });
 
 const openings = {
-  form: fc.constantFrom('createSocket', 'createSocket', 'connect'),
   /** Whether the socket by name first tries an instance that refuses. */
   failsOver: fc.boolean(),
   layer: fc.constantFrom('none', 'none', 'TLS at once', 'TLS after connect', 'untrusted TLS'),
@@ -73,11 +72,10 @@ const scenes = fc.record({
 type Scene = typeof scenes extends fc.Arbitrary<infer Value> ? Value : never;
 type Opening = Pick<Scene, keyof typeof openings | 'atConnect'>;
 
-function open({ form, failsOver }: Opening, port: number, isByName: boolean): Socket {
+function open({ failsOver }: Opening, port: number, isByName: boolean): Socket {
   if (!isByName) return new Socket().connect(port, ip);
   const fake = new FakeRegistry();
   fake.set([...(failsOver ? [refusingPort] : []), port].map((one) => instanceAt({ port: one })));
-  if (form === 'connect') return connect(fake.asRegistry(), 'log');
   return createSocket(fake.asRegistry(), 'log').connect(5432, 'ignored');
 }
 
@@ -189,9 +187,7 @@ function timeOut(socket: Socket): Promise<void> {
 it('a socket behaves the same by name as by address when the server reads, stalls, refuses, resets or half-closes', async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.property(scenes, async (drawn) => {
-      // `connect` reports a refusal with the code that its first release had.
-      const scene: Scene = drawn.server === 'refuses' ? { ...drawn, form: 'createSocket' } : drawn;
+    fc.property(scenes, async (scene) => {
       const plain = await context.run('caller', observe, scene, false);
       expect(await context.run('caller', observe, scene, true)).toEqual(plain);
       for (const entry of plain.log as string[][]) seen.add(`${entry[0]}`).add(`${entry[1]}`);

@@ -5,13 +5,11 @@ import { text } from 'node:stream/consumers';
 import type { Duplex } from 'node:stream';
 
 import * as fc from 'fast-check';
-import * as undici from 'undici';
-import { Agent, Headers } from 'undici';
+import { Agent, Dispatcher1Wrapper, Headers } from 'undici';
 import type { Dispatcher } from 'undici';
 import { expect, it } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
-import type { Handler } from '../../../src/clients/undici/legacy-handlers.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
 import { testCertificate as ca } from '../../unit/clients/certificate.ts';
@@ -48,12 +46,9 @@ const header = fc.oneof(
   ),
 );
 
-/** The `Agent` of undici 8 refuses a legacy handler, so there is nothing to compare with. */
-const legacyWays = 'Dispatcher1Wrapper' in undici ? [] : ['legacy handler'];
-
 const requests = fc.record({
-  /** Undici itself changes the events of a legacy handler behind any interceptor, so that pair is not drawn. */
-  way: fc.constantFrom(...legacyWays, 'current handler', 'interceptor'),
+  /** A dependency with its own undici 6 or 7 brings a legacy handler. */
+  way: fc.constantFrom('legacy handler', 'current handler', 'interceptor'),
   isTls: fc.constantFrom(false, false, false, true),
   behaviour: fc.constantFrom(...behaviourNames),
   method: fc.constantFrom('GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'PATCH', 'OPTIONS'),
@@ -106,19 +101,19 @@ function eventsOf(dispatcher: Dispatcher, origin: string, request: Request): Pro
       onRequestSent: () => note('request sent'),
       onResponseStarted: () => note('response started'),
     };
-    const legacy: Handler = {
-      onConnect(abort) {
-        control.abort = abort as typeof control.abort;
+    const legacy = {
+      onConnect(abort: typeof control.abort) {
+        control.abort = abort;
         note('start');
       },
-      onHeaders(status, headers, resume, statusText) {
+      onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string) {
         note('headers', status, headers.map(String), statusText);
         if (reaction === 'pause' && status >= 200) setImmediate(resume);
         return reaction !== 'pause' || status < 200;
       },
-      onData: (chunk) => Boolean((received += String(chunk))) || true,
-      onComplete: (trailers) => end('end', trailers?.map(String)),
-      onUpgrade: (status, _headers, socket) => upgraded(status, socket),
+      onData: (chunk: Buffer) => Boolean((received += String(chunk))) || true,
+      onComplete: (trailers: Buffer[] | null) => end('end', trailers?.map(String)),
+      onUpgrade: (status: number, _headers: unknown, socket: Duplex) => upgraded(status, socket),
       onError: fail,
     };
     const current: Dispatcher.DispatchHandler = {
@@ -158,6 +153,7 @@ async function observe(request: Request, isByName: boolean) {
   const options = { attemptsMax: 1, connectTimeoutMs: 10_000 };
   const agent = new Agent({ connect: { ca, ...(!isByName && { servername: host }) } });
   const create = (): Dispatcher => {
+    if (request.way === 'legacy handler' && !isByName) return new Dispatcher1Wrapper(agent);
     if (request.way !== 'interceptor') {
       return isByName
         ? registryDispatcher(registry, { ...options, pool: { connect: { ca } } })

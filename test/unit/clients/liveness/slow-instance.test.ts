@@ -12,7 +12,7 @@ import { request } from 'undici';
 import { describe, expect, it } from 'vitest';
 
 import { RegistryAgent } from '../../../../src/clients/http/index.ts';
-import { connect, createSocket } from '../../../../src/clients/net/index.ts';
+import { createSocket } from '../../../../src/clients/net/index.ts';
 import { registryDispatcher } from '../../../../src/clients/undici/index.ts';
 import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { slowAcceptor } from '../../../support/network/slow-acceptor.ts';
@@ -31,7 +31,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
       const registry = fake.asRegistry();
       const dispatcher = registryDispatcher(registry);
       const agents = [new RegistryAgent(registry), new RegistryAgent(registry, { attemptsMax: 1 })];
-      const socket = connect(registry, 'log');
+      const socket = createSocket(registry, 'log').connect();
       const moved = Promise.all([
         once(socket, 'connect').then(() => socket.instance?.id),
         once(get(url, { agent: agents[0] }), 'response').then(([one]) =>
@@ -42,14 +42,14 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
       // These cannot move. They fail, so that the program tries again.
       const codes: unknown[] = [];
       const failed = [
-        tls.connect({ socket: connect(registry, 'log') }),
-        connect(registry, 'log', { attemptsMax: 1 }),
+        tls.connect({ socket: createSocket(registry, 'log').connect() }),
+        createSocket(registry, 'log', { attemptsMax: 1 }).connect(),
         get(url, { agent: agents[1] }),
       ].map(async (one, index) => {
         const [error] = await once(one, 'error');
         codes[index] = (error as NodeJS.ErrnoException).code;
       });
-      await once(connect(registry, 'log', { connectTimeoutMs: 3_200 }), 'error');
+      await once(createSocket(registry, 'log', { connectTimeoutMs: 3_200 }).connect(), 'error');
       expect([socket.connecting, codes]).toEqual([true, []]);
 
       if (how === 'replaces') fake.set([]);
@@ -71,10 +71,13 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
     const registry = fake.asRegistry();
     const errors: Error[] = [];
     const waiting = [
-      connect(registry, 'log', { attemptsMax: 1 }),
+      createSocket(registry, 'log', { attemptsMax: 1 }).connect(),
       get(url, { agent: new RegistryAgent(registry, { attemptsMax: 1 }) }),
     ].map((attempt) => attempt.on('error', (error) => errors.push(error)));
-    await once(connect(registry, 'log', { attemptsMax: 1, connectTimeoutMs: 3_700 }), 'error');
+    await once(
+      createSocket(registry, 'log', { attemptsMax: 1, connectTimeoutMs: 3_700 }).connect(),
+      'error',
+    );
     expect(errors).toEqual([]);
     for (const attempt of waiting) attempt.destroy();
   }, 30_000);
@@ -88,7 +91,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
     const clock = new FakeRegistry();
     clock.set([instanceAt({ port: hung.port })]);
     const timeout = (connectTimeoutMs: number) =>
-      once(connect(clock.asRegistry(), 'log', { connectTimeoutMs }), 'error');
+      once(createSocket(clock.asRegistry(), 'log', { connectTimeoutMs }).connect(), 'error');
     const errors: Error[] = [];
     const waiting = get(url, { agent: new RegistryAgent(fake.asRegistry()) });
     waiting.on('error', (error) => errors.push(error));

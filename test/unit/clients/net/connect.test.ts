@@ -1,4 +1,4 @@
-/** `connect` and `createSocket` of `folkmoot/net`, with real sockets. */
+/** `createSocket` of `folkmoot/net`, with real sockets. */
 // @module-tag long
 // @module-tag io
 
@@ -13,7 +13,7 @@ import * as tls from 'node:tls';
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { connect, createSocket } from '../../../../src/clients/net/index.ts';
+import { createSocket } from '../../../../src/clients/net/index.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { certificates } from '../../../support/tls/certificates.ts';
 import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
@@ -58,7 +58,7 @@ function registryOf(...instances: ServiceInstance[]) {
 describe('a socket to a service', () => {
   it('skips an instance that refuses, and delivers the data that was written before it connected', async () => {
     const { instance } = await echo();
-    const socket = connect(registryOf(await refusing(), instance).registry, 'log');
+    const socket = createSocket(registryOf(await refusing(), instance).registry, 'log').connect();
     expect([socket.connecting, socket.instance]).toEqual([true, undefined]);
     socket.write('one, ');
     socket.end('two');
@@ -78,7 +78,7 @@ describe('a socket to a service', () => {
       };
       if (what !== 'times out') fake.reachability = { quietMs: 10, isSilent };
       const connectTimeoutMs = what === 'times out' ? 100 : 600_000;
-      const socket = connect(fake.asRegistry(), 'log', { connectTimeoutMs });
+      const socket = createSocket(fake.asRegistry(), 'log', { connectTimeoutMs }).connect();
       expect(await text(socket.end('hello'))).toBe('hello');
       expect(socket.instance).toBe(instance);
     },
@@ -87,22 +87,15 @@ describe('a socket to a service', () => {
   it('avoids an instance that refused an earlier socket', async () => {
     const { registry } = registryOf(await refusing(), (await echo()).instance);
     const options = { attemptsMax: 1 };
-    await expect(text(connect(registry, 'log', options))).rejects.toThrow('ECONNREFUSED');
-    expect(await text(connect(registry, 'log', options).end('hello'))).toBe('hello');
-  });
-
-  it('fails with ERR_NO_INSTANCE, and so does a write that was waiting', async () => {
-    const socket = connect(registryOf(await refusing(), await refusing()).registry, 'log');
-    const written = new Promise((resolve) => socket.write('hello', resolve));
-    const [error] = await once(socket, 'error');
-    const failures = [{ reason: 'ECONNREFUSED' }, { reason: 'ECONNREFUSED' }];
-    expect(error).toMatchObject({ code: 'ERR_NO_INSTANCE', details: { failures } });
-    expect(await written).toBe(error);
+    await expect(text(createSocket(registry, 'log', options).connect())).rejects.toThrow(
+      'ECONNREFUSED',
+    );
+    expect(await text(createSocket(registry, 'log', options).connect().end('hello'))).toBe('hello');
   });
 
   it('selects by tag, and waits for an instance if asked to', async () => {
     const { fake, registry } = registryOf((await echo()).instance);
-    const socket = connect(registry, 'primary.log', { waitMs: 60_000 });
+    const socket = createSocket(registry, 'primary.log', { waitMs: 60_000 }).connect();
     const primary = createServer((accepted) => accepted.end('primary'));
     fake.add((await listen(primary, { tags: ['primary'] })).instance);
     expect(await text(socket)).toBe('primary');
@@ -110,7 +103,7 @@ describe('a socket to a service', () => {
 
   it('times out and can be destroyed while it waits for an instance', async () => {
     const { fake, registry } = registryOf();
-    const socket = connect(registry, 'log', { waitMs: 60_000 }).setTimeout(1);
+    const socket = createSocket(registry, 'log', { waitMs: 60_000 }).connect().setTimeout(1);
     await once(socket, 'timeout');
     expect(fake.watches).toBe(1);
     await once(socket.destroy(), 'close');
@@ -118,7 +111,9 @@ describe('a socket to a service', () => {
   });
 
   it('keeps a timeout that was set before it connected', async () => {
-    const socket = connect(registryOf((await echo()).instance).registry, 'log').setTimeout(20);
+    const socket = createSocket(registryOf((await echo()).instance).registry, 'log')
+      .connect()
+      .setTimeout(20);
     await once(socket, 'connect');
     await once(socket, 'timeout');
     expect(socket.destroy().destroyed).toBe(true);
@@ -127,11 +122,11 @@ describe('a socket to a service', () => {
   it('closes when the server hangs up, even if nobody reads, and reports a reset', async () => {
     const { instance, sockets } = await echo();
     const { registry } = registryOf(instance);
-    const unread = connect(registry, 'log');
+    const unread = createSocket(registry, 'log').connect();
     await waitFor(() => !unread.connecting && sockets[0]);
     sockets[0]?.end();
     await once(unread, 'close');
-    const reset = connect(registry, 'log');
+    const reset = createSocket(registry, 'log').connect();
     await waitFor(() => !reset.connecting && sockets[1]);
     sockets[1]?.resetAndDestroy();
     expect(await once(reset, 'error')).toMatchObject([{ code: 'ECONNRESET' }]);
@@ -139,7 +134,9 @@ describe('a socket to a service', () => {
 
   it('stops reading while its reader is slow, and loses no byte', async () => {
     const sent = Buffer.alloc(20e6, 'abcdefg');
-    const socket = connect(registryOf((await echo()).instance).registry, 'log').end(sent);
+    const socket = createSocket(registryOf((await echo()).instance).registry, 'log')
+      .connect()
+      .end(sent);
     await waitFor(() => socket.readableLength >= socket.readableHighWaterMark);
     expect(socket.readableLength).toBeLessThan(200_000);
     expect((await buffer(socket)).equals(sent)).toBe(true);
@@ -148,7 +145,7 @@ describe('a socket to a service', () => {
   it("ends if it gets no answer after the instance's node has failed, but not while it is idle", async () => {
     const { instance } = await listen(createServer());
     const { fake, registry } = registryOf(instance);
-    const open = () => connect(registry, 'log', { silenceMs: 10 });
+    const open = () => createSocket(registry, 'log', { silenceMs: 10 }).connect();
     const [asking, idle] = [open(), open()];
     await Promise.all([once(asking, 'connect'), once(idle, 'connect')]);
     fake.set([{ ...instance, nodeStatus: 'failed' }]);
@@ -166,7 +163,9 @@ describe('a socket to a service', () => {
     ['log', { attemptsMax: 0 }, 'attemptsMax'],
     ['log', { rendezvousKey: 1 }, 'rendezvousKey'],
   ])('is refused for the name %j with the options %j', (name, options, option) => {
-    expect(() => connect(registryOf().registry, name as string, options)).toThrow(option);
+    expect(() => createSocket(registryOf().registry, name as string, options).connect()).toThrow(
+      option,
+    );
   });
 });
 
@@ -204,22 +203,6 @@ describe('a socket that a library connects', () => {
     const instances = [await refusing(), (await echo()).instance];
     const { registry } = registryOf(...instances.map((one) => ({ ...one, address: 'localhost' })));
     expect(await text(createSocket(registry, 'log').connect().end('hello'))).toBe('hello');
-  });
-
-  it('may come from `connect`, long before the library calls connect()', async () => {
-    const socket = connect(registryOf((await echo()).instance).registry, 'log');
-    await waitFor(() => !socket.connecting);
-    await once(socket.connect(), 'connect');
-    expect(await text(socket.end('hello'))).toBe('hello');
-  });
-
-  it('reports a failure of `connect` only when it is used, and tries again at connect()', async () => {
-    const { fake, registry } = registryOf();
-    const [listened, connected] = [connect(registry, 'log'), connect(registry, 'log')];
-    await waitFor(() => listened.closed && connected.closed);
-    expect(await once(listened, 'error')).toMatchObject([{ code: 'ERR_NO_INSTANCE' }]);
-    fake.add((await echo()).instance);
-    expect(await text(connected.connect().end('hello'))).toBe('hello');
   });
 });
 
@@ -262,7 +245,7 @@ describe.skipIf(process.platform !== 'linux')(
     it('moves on with TLS on top', async () => {
       const good = await listen(tls.createServer(certificates.server, (peer) => peer.end('hello')));
       const { registry } = registryOf(await vanished(), good.instance);
-      const socket = connect(registry, 'log', { connectTimeoutMs: 200 });
+      const socket = createSocket(registry, 'log', { connectTimeoutMs: 200 }).connect();
       expect(await text(tls.connect({ socket, ca: certificates.ca }))).toBe('hello');
     });
   },
@@ -273,7 +256,7 @@ describe('TLS on top of a socket to a service', () => {
     const server = await listen(tls.createServer(certificates.server, onPeer));
     const { fake, registry } = registryOf(server.instance);
     const socket = tls.connect({
-      socket: connect(registry, 'log', { silenceMs: 10 }),
+      socket: createSocket(registry, 'log', { silenceMs: 10 }).connect(),
       ca: certificates.ca,
     });
     const errors: unknown[] = [];
@@ -333,7 +316,7 @@ describe('TLS on top of a socket to a service', () => {
 
 it('a socket to a service hands short writes to the kernel at once, so that destroy() loses none', async () => {
   const { instance, sockets } = await listen(createServer());
-  const socket = connect(registryOf(instance).registry, 'log');
+  const socket = createSocket(registryOf(instance).registry, 'log').connect();
   await once(socket, 'connect');
   for (const word of ['one ', 'two ', 'three']) socket.write(word);
   socket.destroy();
@@ -342,7 +325,7 @@ it('a socket to a service hands short writes to the kernel at once, so that dest
 
 it('a socket to a service does not add up its queued writes at each read', async () => {
   const { instance, sockets } = await listen(createServer());
-  const socket = connect(registryOf(instance).registry, 'log');
+  const socket = createSocket(registryOf(instance).registry, 'log').connect();
   await once(socket, 'connect');
   const peer = await waitFor(() => sockets[0]);
   socket.cork();
@@ -359,7 +342,7 @@ it('a socket to a service does not add up its queued writes at each read', async
 
 it("a socket to a service lets node:http2 turn Nagle's algorithm off", async () => {
   const { instance } = await listen(http2.createServer((_, response) => response.end('hello')));
-  const socket = connect(registryOf(instance).registry, 'log');
+  const socket = createSocket(registryOf(instance).registry, 'log').connect();
   const setNoDelay = vi.spyOn(socket, 'setNoDelay');
   const session = http2.connect('http://log.service.folkmoot', { createConnection: () => socket });
   expect(await text(session.request())).toBe('hello');
@@ -381,7 +364,7 @@ it.each(['http', 'https'])(
     const { fake, registry } = registryOf(first.instance);
     const secure = { ca: certificates.ca, servername: 'localhost', ALPNProtocols: ['h2'] };
     const createConnection = () => {
-      const socket = connect(registry, 'log');
+      const socket = createSocket(registry, 'log').connect();
       return scheme === 'http' ? socket : tls.connect({ socket, ...secure });
     };
     const open = () => http2.connect(`${scheme}://log.service.folkmoot`, { createConnection });

@@ -5,12 +5,10 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createServer as createTlsServer } from 'node:https';
 import { Readable } from 'node:stream';
 
-import * as undici from 'undici';
 import {
   Agent,
   errors,
   getGlobalDispatcher,
-  interceptors,
   request,
   RetryAgent,
   setGlobalDispatcher,
@@ -187,21 +185,6 @@ describe('a request to another host', () => {
       (await fetch(at)).text(),
     );
     expect(await Promise.all(answers)).toEqual(['one', 'proxy']);
-  });
-
-  it('works with interceptors, even if the global dispatcher knows only legacy handlers', async ({
-    skip,
-  }) => {
-    skip('Dispatcher1Wrapper' in undici, 'undici 8 has a global dispatcher of its own');
-    const one = await start('one');
-    const agent = getGlobalDispatcher();
-    useGlobally({
-      dispatch: (options, handler) =>
-        agent.dispatch(options, 'onConnect' in handler ? handler : {}),
-    } as Dispatcher);
-    const dispatcher = dispatcherOf(new FakeRegistry()).compose(interceptors.retry());
-    const { body } = await request(`http://127.0.0.1:${one.port}/`, { dispatcher });
-    expect(await body.text()).toBe('one');
   });
 
   it('ends when the dispatcher is destroyed, and the global dispatcher stays open', async () => {

@@ -43,7 +43,44 @@ function optionsOf(
   return { registry: registry.asRegistry(), service: 'log', ...options };
 }
 
+it('Fastify 4 refuses the plugin, and names the version that it needs', async () => {
+  const server = Object.defineProperty(Fastify(), 'version', { value: '4.29.1' });
+  await expect(server.register(folkmoot, optionsOf(new FakeRegistry())).ready()).rejects.toThrow(
+    "folkmoot - expected '5.x' fastify version",
+  );
+});
+
 describe('the check of a server', () => {
+  it.each([
+    ['/api/', '', '/api/health'],
+    ['api', '', '/api/health'],
+    ['/', '', '/health'],
+    ['', '/v1/', '/v1/health'],
+    ['', 'v1', '/v1/health'],
+    ['/api/', '/v1/', '/api/v1/health'],
+    ['/api', 'v1', '/api/v1/health'],
+  ])('below the prefix %j, with the own prefix %j, asks %s', async (outer, prefix, path) => {
+    const registry = new FakeRegistry();
+    const server = Fastify();
+    server.register(
+      async (inner) => void inner.register(folkmoot, optionsOf(registry, { prefix })),
+      { prefix: outer },
+    );
+    expect(await checked(server, registry)).toMatch(`passing ${path}: 200`);
+  });
+
+  it('is refused if the program has that route below a prefix that ends in a slash', async () => {
+    const server = Fastify();
+    server.register(
+      async (inner) => {
+        inner.get('/health', () => 'mine');
+        inner.register(folkmoot, optionsOf(new FakeRegistry()));
+      },
+      { prefix: '/api/' },
+    );
+    await expect(server.ready()).rejects.toMatchObject({ details: { option: 'healthPath' } });
+  });
+
   it('asks the route that the plugin serves below the prefixes around it', async () => {
     const registry = new FakeRegistry();
     const server = Fastify();
