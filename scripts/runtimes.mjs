@@ -23,9 +23,8 @@ const runtimes = [
 
 /** The trials that fail for a reason which docs/operations/PACKAGING.md gives. */
 const knownFailures = {
-  'node-windows': ['`fetch`, undici 7'],
-  deno: ['`fetch`, undici 7', '`fetch`, undici 8', 'simulator, fast-check 5'],
-  bun: ['`fetch`, undici 7', '`fetch`, undici 8'],
+  deno: ['`fetch`', 'simulator'],
+  bun: ['`fetch`'],
 };
 
 const wanted = process.argv.slice(2);

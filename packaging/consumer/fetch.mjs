@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
-import { createRequire } from 'node:module';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
@@ -15,10 +14,7 @@ await registry.serve('echo', server.listen(0, '127.0.0.1'));
 await registry.waitFor('echo');
 
 const dispatcher = registryDispatcher(registry);
-// Node.js 26 has undici 8, whose `fetch` takes no dispatcher of undici 6.
-const { version } = createRequire(import.meta.url)('undici/package.json');
-const isTooOld = version.startsWith('6.') && parseInt(process.versions.undici, 10) >= 8;
-for (const call of isTooOld ? [undiciFetch] : [fetch, undiciFetch]) {
+for (const call of [fetch, undiciFetch]) {
   const request = { method: 'POST', body: 'hello', dispatcher };
   assert.equal(await (await call('http://echo.service.folkmoot/', request)).text(), 'hello');
 }

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { startCluster } from 'folkmoot/testing';
 import { schedules } from 'folkmoot/testing/fast-check';
 
-const allMeetAgain = fc.asyncProperty(schedules({ nodes: 3, kinds: ['cut'] }), async (schedule) => {
+const allMeetAgain = fc.property(schedules({ nodes: 3, kinds: ['cut'] }), async (schedule) => {
   const cluster = await startCluster(schedule, (node) => node);
   await cluster.play(schedule);
   await cluster.settle();

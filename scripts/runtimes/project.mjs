@@ -9,7 +9,6 @@ import {
   openSync,
   readFileSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -50,12 +49,6 @@ export class Project {
 
   get isWindows() {
     return this.#command.at(-1).endsWith('.exe');
-  }
-
-  /** Installs a development package such as `undici-7` under its real name. */
-  install(alias) {
-    const name = alias.replace(/-\d+$/, '');
-    symlinkSync(join(root, 'node_modules', alias), join(this.#folder, 'node_modules', name));
   }
 
   write(file, text) {

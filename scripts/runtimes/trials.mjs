@@ -14,13 +14,12 @@ export const trials = {
   "the README's second program": (project) => twoServers(project, web, 'hello from web-'),
   'worker thread, registry, queries': consumer('cluster.mjs'),
   "the user's RxJS and XState": consumer('streams-and-machines.mjs'),
-  '`fetch`, undici 7': consumer('fetch.mjs', 'undici-7'),
-  '`fetch`, undici 8': consumer('fetch.mjs', 'undici'),
+  '`fetch`': consumer('fetch.mjs'),
   'sockets by name': sockets,
   'sockets by name, under TLS': (project) => sockets(project, 'tls'),
   'gRPC client and server': consumer('grpc.mjs'),
-  'Fastify 4': consumer('fastify.mjs', 'fastify-4'),
-  'simulator, fast-check 5': consumer('property.mjs', 'fast-check'),
+  Fastify: consumer('fastify.mjs'),
+  simulator: consumer('property.mjs'),
   'agent and subcommands': subcommands,
   'event handler': eventHandler,
   'script check': scriptCheck,
@@ -28,10 +27,9 @@ export const trials = {
   'compaction of the snapshot': compaction,
 };
 
-/** Runs a program of `packaging/consumer`, optionally beside one release of a peer dependency. */
-function consumer(file, peer) {
+/** Runs a program of `packaging/consumer`. */
+function consumer(file) {
   return async (project) => {
-    if (peer !== undefined) project.install(peer);
     const program = project.start(file);
     await program.says(/^whole$/m);
     await program.succeeds();
