@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { root } from './run.mjs';
@@ -15,7 +15,7 @@ const { waitFor } = await import('../test/support/results/wait-for.ts');
 
 const build = resolve(process.argv[2] ?? root);
 const { version } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'));
-const data = mkdtempSync(join(tmpdir(), 'folkmoot-log-'));
+using data = mkdtempDisposableSync(join(tmpdir(), 'folkmoot-log-'));
 const names = ['a', 'b', 'c', 'd'];
 const keys = ['café 🙂', 'a\t"b"\n', ...Array.from({ length: 10 }, (_, at) => `user-${at}`)];
 // The order of the ids is not that of the writes, and the client sends one record twice.
@@ -28,7 +28,7 @@ const records = [
 
 const servers = names.map((NAME, at) => {
   const addresses = { BIND: `127.0.0.1:${7701 + at}`, PORT: 8701 + at, SEEDS: '127.0.0.1:7701' };
-  const env = { ...addresses, NAME, DATA: join(data, NAME) };
+  const env = { ...addresses, NAME, DATA: join(data.path, NAME) };
   const program = join(build, 'examples/partitioned-log.mjs');
   return spawn(process.execPath, [program], { env, stdio: 'ignore' });
 });
@@ -46,8 +46,7 @@ try {
   // A graceful stop would move the files.
   await Promise.all(servers.map((server) => server.kill('SIGKILL') && once(server, 'exit')));
 }
-const folders = Object.fromEntries(names.map((name) => [name, filesIn(join(data, name))]));
-rmSync(data, { recursive: true });
+const folders = Object.fromEntries(names.map((name) => [name, filesIn(join(data.path, name))]));
 const fixture = join(root, 'test/fixtures/stored-log', `${version}.json`);
 writeFileSync(fixture, `${JSON.stringify({ answers, folders }, undefined, 1)}\n`, { flag: 'wx' });
 

@@ -5,7 +5,7 @@
  * one of these failed.
  */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launch, whenReady } from '../bench/agents/agent.ts';
@@ -27,11 +27,13 @@ export default stressScenario({
   about: 'kill -9 and restarts of random members of a mixed cluster: do all agree afterwards?',
   options: { nodes: 20, untouched: 4, minutes: 10, everyMs: 4_000, profile: 'lan', seed: 1 },
   async run({ nodes, untouched, minutes, everyMs, profile, seed }) {
-    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-kills-'));
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'folkmoot-kills-'));
     const members: Member[] = [];
     try {
       for (let place = 0; place < nodes; place += 1) {
-        members.push(await Member.launch(place, folder, profile === 'local' ? 'local' : 'lan'));
+        members.push(
+          await Member.launch(place, folder.path, profile === 'local' ? 'local' : 'lan'),
+        );
         if (place % startsMax === startsMax - 1)
           await Promise.all(members.map((each) => each.ready()));
       }
@@ -88,7 +90,6 @@ export default stressScenario({
       };
     } finally {
       await Promise.all(members.map((member) => member.end()));
-      await rm(folder, { recursive: true, force: true });
     }
   },
 });

@@ -7,7 +7,7 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -43,11 +43,11 @@ export default {
     const samples = new Map(Object.keys(figures).map((name) => [name, []]));
     const journals = [];
     const snapshots = [];
-    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-long-'));
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'folkmoot-long-'));
     const startedAt = performance.now();
     const members = [];
     for (let index = 0; index < nodes; index += 1) {
-      const member = await startMember(folder, `long-${index}`, members[0]?.address, pace);
+      const member = await startMember(folder.path, `long-${index}`, members[0]?.address, pace);
       member.process.on('message', ({ sample }) => {
         if (sample === undefined) return;
         const at = (performance.now() - startedAt) / 3_600_000;
@@ -57,10 +57,9 @@ export default {
       });
       members.push(member);
     }
-    await hostGuests(folder, members, performance.now() + minutes * 60_000);
+    await hostGuests(folder.path, members, performance.now() + minutes * 60_000);
     const alive = members.filter(({ process: { exitCode } }) => exitCode === null).length;
     for (const member of members) member.process.kill('SIGKILL');
-    rmSync(folder, { recursive: true });
     const snapshotBytes = Math.max(...snapshots);
     const from = (minutes / 60) * warmUpShare;
     const rows = Object.entries(figures).map(([name, bounds]) => {

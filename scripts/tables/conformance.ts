@@ -3,7 +3,7 @@
  * from comments in the tests. The tests that do not apply are read from TESTING.md.
  */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { code, tableOf } from './markdown.ts';
 import { root } from './root.ts';
@@ -21,8 +21,7 @@ export const notApplicable = (page.split('\n### Not applicable\n')[1]?.split('\n
   .flatMap((row) => row.split(' | ')[0]?.match(/\bTest\w+/g) ?? []);
 
 /** The Go tests that a comment of the form `// Differs from TestX: reason` names. */
-export const differently = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => path.endsWith('.ts'))
+export const differently = globSync('**/*.ts', { cwd: join(root, 'test') })
   .flatMap((path) => [
     ...readFileSync(join(root, 'test', path), 'utf8').matchAll(/^ *\/\/ Differs from ([^:]+):/gm),
   ])

@@ -1,6 +1,6 @@
 /** The reasons for which input is refused, and the counters of `stats()` that have them. */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commentsOf } from './comments.ts';
 import { code, tableOf } from './markdown.ts';
@@ -30,7 +30,7 @@ function isNamed(reason: string, folder: string, call: string): boolean {
 }
 
 function sourceOf(folder: string): readonly string[] {
-  return readdirSync(join(root, 'src', folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts'))
-    .map((path) => readFileSync(join(root, 'src', folder, path), 'utf8'));
+  return globSync('**/*.ts', { cwd: join(root, 'src', folder) }).map((path) =>
+    readFileSync(join(root, 'src', folder, path), 'utf8'),
+  );
 }

@@ -3,7 +3,7 @@
  * `<!-- npm run docs: config-keys -->` and `<!-- end -->`. Also writes the pages of the API reference.
  */
 
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apiPages } from '../api/api-pages.ts';
 import { root } from './root.ts';
@@ -19,10 +19,7 @@ export interface Page {
 
 /** The pages that have tables made from the code. */
 export function pagesWithTables(): readonly Page[] {
-  return readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
-    .map((name) => join('docs', name))
-    .concat('README.md')
-    .filter((path) => path.endsWith('.md'))
+  return globSync(['docs/**/*.md', 'README.md'], { cwd: root })
     .map((path) => {
       const text = readFileSync(join(root, path), 'utf8');
       return { path, text, current: withTables(text) };

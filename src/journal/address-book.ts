@@ -78,7 +78,7 @@ export class AddressBook {
     this.#end(name, at);
     const period = { name, ip, address, from: at, to: Infinity };
     this.#open.set(name, period);
-    this.#byIp.set(ip, (this.#byIp.get(ip) ?? new Set<Period>()).add(period));
+    this.#byIp.getOrInsertComputed(ip, () => new Set()).add(period);
   }
 
   #end(name: string, at: number): void {

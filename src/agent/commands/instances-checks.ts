@@ -108,9 +108,7 @@ function troubleIn(
 function byOwner(records: readonly ServiceInstance[]): Map<string, ServiceInstance[]> {
   const owners = new Map<string, ServiceInstance[]>();
   for (const record of records) {
-    const owned = owners.get(record.node) ?? [];
-    owned.push(record);
-    owners.set(record.node, owned);
+    owners.getOrInsert(record.node, []).push(record);
   }
   return owners;
 }

@@ -39,5 +39,5 @@ export function instancesIn(dump: unknown): ReadonlyMap<string, readonly ConsulI
 }
 
 function add<T>(groups: Map<string, T[]>, key: string, item: T): void {
-  if (groups.get(key)?.push(item) === undefined) groups.set(key, [item]);
+  groups.getOrInsert(key, []).push(item);
 }

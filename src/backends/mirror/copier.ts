@@ -179,9 +179,7 @@ export class Copier {
     const byReason = new Map<string, string[]>();
     for (const [id, reason] of failures) {
       if (this.#failures.get(id) === reason) continue;
-      const ids = byReason.get(reason) ?? [];
-      ids.push(id);
-      byReason.set(reason, ids);
+      byReason.getOrInsert(reason, []).push(id);
     }
     for (const [reason, [id, ...others]] of byReason) {
       const more = others.length === 0 ? '' : ` and ${others.length} more`;

@@ -13,8 +13,8 @@ export interface Login {
 /** Parses one server URL or an array of URLs. The error message shows `example` as a sample of a valid URL. */
 export function parseUrls(input: unknown, example: string): readonly URL[] {
   const urls = (Array.isArray(input) ? input : [input]).map((text: unknown) => {
-    const url = typeof text === 'string' && URL.canParse(text) ? new URL(text) : undefined;
-    if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
+    const url = typeof text === 'string' ? URL.parse(text) : null;
+    if (url !== null && /^https?:$/.test(url.protocol)) return url;
     throw optionError('url', shownValue(text), `Give URLs such as '${example}'.`);
   });
   if (urls.length > 0) return urls;

@@ -52,8 +52,7 @@ export class CataloguePeers {
       known.ip = ip;
       known.port = port;
     }
-    const byIp = this.#byAddress.get(port) ?? new Map<string, string>();
-    this.#byAddress.set(port, byIp.set(unmapIp(ip), name));
+    this.#byAddress.getOrInsertComputed(port, () => new Map()).set(unmapIp(ip), name);
   }
 
   remove(name: string, now: number): void {

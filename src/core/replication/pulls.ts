@@ -204,9 +204,7 @@ export class CataloguePulls {
         this.#wanted.delete(owner);
         continue;
       }
-      const others = byPeer.get(peer);
-      if (others === undefined) byPeer.set(peer, [wanted]);
-      else others.push(wanted);
+      byPeer.getOrInsert(peer, []).push(wanted);
     }
     for (const [peer, wanted] of byPeer) {
       const heads = wanted.flatMap(({ head }) => catalogue.head(head.owner) ?? []);

@@ -94,9 +94,8 @@ async function servicesIn(
 function tagsByName(instances: readonly Tagged[]): ServiceTags {
   const byName = new Map<string, Set<string>>();
   for (const { service, tags } of instances) {
-    const all = byName.get(service) ?? new Set();
+    const all = byName.getOrInsertComputed(service, () => new Set());
     for (const tag of tags) all.add(tag);
-    byName.set(service, all);
   }
   return Array.from(byName, ([name, tags]) => [name, [...tags]]);
 }
@@ -132,7 +131,7 @@ export function membersIn(
 
 /** Whether a member's tags contain every key-value pair from the URL parameter `node-meta`. */
 export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
-  return [...new Set(query.getAll('node-meta'))].every((pair) => {
+  return new Set(query.getAll('node-meta')).values().every((pair) => {
     const [key = '', ...value] = pair.split(':');
     return metaOf(tags)[key] === value.join(':');
   });

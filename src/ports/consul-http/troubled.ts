@@ -51,9 +51,7 @@ export class Troubled {
 
   #put(instance: ServiceInstance): void {
     const key = nameKey(instance.service);
-    const list = this.#byService.get(key) ?? new InstanceList();
-    this.#byService.set(key, list);
-    list.put(instance);
+    this.#byService.getOrInsertComputed(key, () => new InstanceList()).put(instance);
   }
 
   #remove(instance: ServiceInstance): void {

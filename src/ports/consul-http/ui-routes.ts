@@ -65,9 +65,7 @@ function none(): ReturnType<ReadRoute> {
 function instancesByNode(cluster: ConsulCluster): ReadonlyMap<string, readonly ServiceInstance[]> {
   const byNode = new Map<string, ServiceInstance[]>();
   for (const instance of cluster.allInstances()) {
-    const others = byNode.get(instance.node);
-    if (others === undefined) byNode.set(instance.node, [instance]);
-    else others.push(instance);
+    byNode.getOrInsert(instance.node, []).push(instance);
   }
   return byNode;
 }

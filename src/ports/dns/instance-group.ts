@@ -60,9 +60,7 @@ function grouped(
   for (const instance of instances) {
     for (const name of namesOf(instance)) {
       const key = name.toLowerCase();
-      const group = groups.get(key);
-      if (group === undefined) groups.set(key, [instance]);
-      else group.push(instance);
+      groups.getOrInsert(key, []).push(instance);
     }
   }
   return groups;

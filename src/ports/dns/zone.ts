@@ -185,9 +185,10 @@ export class Zone {
   #offeredOf(service: string, source: ZoneSource): InstanceGroup {
     const listed = source.listed(service);
     if (!isServiceName(service) || listed.length === 0) return InstanceGroup.empty;
-    const offered = this.#offered.get(listed) ?? new InstanceGroup(source.resolve(service));
-    this.#offered.set(listed, offered);
-    return offered;
+    return this.#offered.getOrInsertComputed(
+      listed,
+      () => new InstanceGroup(source.resolve(service)),
+    );
   }
 
   #answerFor(

@@ -51,10 +51,9 @@ export class Picture {
 
   /** The number of instances that {@link changes} would read now for the status of partitions. */
   get touchedSize(): number {
-    return [...this.#touchedServices].reduce(
-      (sum, name) => sum + this.#instancesOf(name).length,
-      0,
-    );
+    return this.#touchedServices
+      .values()
+      .reduce((sum, name) => sum + this.#instancesOf(name).length, 0);
   }
 
   touchNode(name: string): void {

@@ -55,9 +55,7 @@ function byDistance<T extends Placed>(
   const tiers = new Map<number, T[]>();
   for (const instance of instances) {
     const distance = near === undefined ? 0 : remoteness(coordinates, near, instance.node);
-    const tier = tiers.get(distance);
-    if (tier === undefined) tiers.set(distance, [instance]);
-    else tier.push(instance);
+    tiers.getOrInsert(distance, []).push(instance);
   }
   return Array.from(Float64Array.from(tiers.keys()).sort(), (key) => tiers.get(key) as T[]);
 }

@@ -60,11 +60,7 @@ export class TypedInstances {
   }
 
   #typedBy(definition: AnyDefinition): Typed {
-    const known = this.#byDefinition.get(definition);
-    if (known !== undefined) return known;
-    const typed: Typed = { instances: new WeakMap() };
-    this.#byDefinition.set(definition, typed);
-    return typed;
+    return this.#byDefinition.getOrInsertComputed(definition, () => ({ instances: new WeakMap() }));
   }
 
   #parse<Meta>(

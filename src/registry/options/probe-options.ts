@@ -237,8 +237,7 @@ function withPort(option: string, input: unknown, own: OwnAddress): OwnAddress {
 }
 
 function isHttpUrl(url: unknown): url is string {
-  if (!isText(url) || !URL.canParse(url)) return false;
-  const { protocol } = new URL(url);
+  const protocol = isText(url) ? URL.parse(url)?.protocol : undefined;
   return protocol === 'http:' || protocol === 'https:';
 }
 

@@ -39,10 +39,12 @@ export function probeMachine(
   report: (event: ProbeEvent) => void,
 ): () => void {
   const socket = connect({ host: address.ip, port: address.port });
-  const refusals = refusalsByScope.get(scope) ?? new EventEmitter().setMaxListeners(0);
+  const refusals = refusalsByScope.getOrInsertComputed(scope, () =>
+    new EventEmitter().setMaxListeners(0),
+  );
   const key = formatAddress(address);
   const refused = (): void => report('proof');
-  refusalsByScope.set(scope, refusals.on(key, refused));
+  refusals.on(key, refused);
   let closeUdp: (() => void) | undefined;
   const failed = (error: Error): void => {
     const code = errorCode(error);

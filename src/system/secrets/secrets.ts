@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 /** Removes the credentials, the query values and the fragment of a URL. The URL does not have to be valid. */
 export function shownUrl(text: string): string {
   // A password with a special character, such as `/` or `?`, makes a URL invalid. So cut at the last `@`.
-  const { protocol, host, pathname, search } = URL.canParse(text) ? new URL(text) : noUrl;
+  const { protocol, host, pathname, search } = URL.parse(text) ?? noUrl;
   if (host !== '') return `${protocol}//${host}${pathname}${shownQuery(search)}`;
   const [, path = '', query = ''] =
     /^([^?#]*)([^#]*)/s.exec(text.replace(/^([a-z][\w+.-]*:\/\/)?.*@/is, '$1')) ?? [];
@@ -75,8 +75,9 @@ function overlap(secret: string, text: string): string {
 
 /** The password and the query values of a URL, both as they are sent and as a server decodes them. */
 export function secretsOfUrl(text: string): readonly string[] {
-  if (!URL.canParse(text)) return [];
-  const { password, search, searchParams } = new URL(text);
+  const url = URL.parse(text);
+  if (url === null) return [];
+  const { password, search, searchParams } = url;
   const sent = search
     .slice(1)
     .split('&')

@@ -19,10 +19,8 @@ export class CatalogueHistory {
    */
   record(head: OwnerHead, state: OwnerState): string | undefined {
     const { owner, epoch, version } = head;
-    const epochs = this.#owners.get(owner) ?? new Map<number, Map<number, OwnerState>>();
-    this.#owners.set(owner, epochs);
-    const versions = epochs.get(epoch) ?? new Map<number, OwnerState>([[0, nothing]]);
-    epochs.set(epoch, versions);
+    const epochs = this.#owners.getOrInsertComputed(owner, () => new Map());
+    const versions = epochs.getOrInsertComputed(epoch, () => new Map([[0, nothing]]));
     const before = versions.get(version);
     if (before !== undefined && !sameState(before, state)) {
       return `${describeHead(head)} was ${describeState(before)} and is ${describeState(state)}`;

@@ -112,8 +112,7 @@ function differenceOfGone(truth: Truth, rule: 'agreed' | 'same'): string | undef
   const live = [...truth.live.values()];
   for (const node of live) {
     for (const [name, status] of goneOf(node, truth)) {
-      const first = agreed.get(name) ?? { id: node.id, status };
-      agreed.set(name, first);
+      const first = agreed.getOrInsert(name, { id: node.id, status });
       if (first.status !== status) {
         return `${node.id} remembers ${name} as ${status}, ${first.id} as ${first.status}`;
       }

@@ -95,10 +95,6 @@ export class TetherLinks {
   }
 
   #of(node: SimulatedNode): Set<Link> {
-    const known = this.#links.get(node);
-    if (known !== undefined) return known;
-    const links = new Set<Link>();
-    this.#links.set(node, links);
-    return links;
+    return this.#links.getOrInsertComputed(node, () => new Set());
   }
 }

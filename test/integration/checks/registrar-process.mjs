@@ -23,8 +23,7 @@ const server = createServer((socket) => {
   connections += 1;
   if (connections === 3) connected();
 });
-let connected;
-const allConnected = new Promise((resolve) => (connected = resolve));
+const { promise: allConnected, resolve: connected } = Promise.withResolvers();
 
 server.listen(0, '127.0.0.1', async () => {
   const { port } = server.address();

@@ -31,8 +31,7 @@ async function cluster(crew: Crew, roles: readonly string[], runtime: (typeof ru
 }
 
 async function namesOf(answers: AsyncIterable<{ readonly from: string }>): Promise<string[]> {
-  const names: string[] = [];
-  for await (const { from } of answers) names.push(from);
+  const names = await Array.fromAsync(answers, ({ from }) => from);
   return names.sort();
 }
 
@@ -44,8 +43,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
       node.answer(sum, (numbers) => numbers.reduce((total, number) => total + number, 0));
     }
     const query = nodes[0].query(sum, [1, 2, 3], { requestAck: true, timeoutMs: 60_000 });
-    const values: number[] = [];
-    for await (const { value } of query) values.push(value);
+    const values = await Array.fromAsync(query, ({ value }) => value);
     expect(values).toEqual([6, 6, 6]);
     const { expected, acks, responses, end } = await query.summary;
     expect([expected, acks, responses].map((names) => [...names].sort())).toEqual(
@@ -108,9 +106,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
         return query.respond('smaller');
       });
     });
-    const values: string[] = [];
     const query = nodes[0].query('who', '', { nodes: ['n1'], timeoutMs: 60_000 });
-    for await (const { value } of query) values.push(Buffer.from(value).toString());
+    const values = await Array.fromAsync(query, ({ value }) => Buffer.from(value).toString());
     expect({ values, refused }).toEqual({ values: ['smaller'], refused: ['ERR_RESPONSE_SIZE'] });
   });
 

@@ -1,7 +1,7 @@
 /** The examples in the doc comments, which an editor shows, compile against the built package. */
 
 import { execFile } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Declarations } from '../../../scripts/api/declarations.ts';
@@ -27,8 +27,7 @@ const importPaths = new Map(
 it('each example in a doc comment compiles', async () => {
   mkdirSync(join(root, '.cache'), { recursive: true });
   const folder = folderUntil(onTestFinished, join(root, '.cache'));
-  const paths = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' });
-  for (const path of paths.filter((one) => one.endsWith('.ts'))) {
+  for (const path of globSync('**/*.ts', { cwd: join(root, 'src') })) {
     for (const [index, code] of examplesIn(path).entries()) {
       writeFileSync(join(folder, `${path.replaceAll(/\W/g, '-')}-${index}.mts`), withImports(code));
     }

@@ -74,8 +74,7 @@ describe.concurrent('a newcomer', () => {
       tags: ['v1.2'],
     });
 
-    let findSeed: (seeds: readonly string[]) => void = () => undefined;
-    const seeds = new Promise<readonly string[]>((resolve) => (findSeed = resolve));
+    const { promise: seeds, resolve: findSeed } = Promise.withResolvers<readonly string[]>();
     const registry = await createRegistry(await member(crew, 'caller', { seeds: [() => seeds] }));
     const agent = new RegistryAgent(registry, { attemptsMax: 1 });
     const dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });

@@ -1,6 +1,6 @@
 /** Sorts the test files into projects, by their folder and their module tags. */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -23,14 +23,12 @@ export interface TestFile {
 }
 
 export function testFilesIn(folder: Folder): TestFile[] {
-  return readdirSync(join(root, 'test', folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => {
-      const path = join('test', folder, name);
-      const text = readFileSync(join(root, path), 'utf8');
-      const hasTag = (tag: string): boolean => text.includes(`// @module-tag ${tag}`);
-      const tag = folders[folder].find(hasTag);
-      const project = tag === undefined ? folder : `${folder}-${tag}`;
-      return { path, project, isLong: hasTag('long') };
-    });
+  return globSync('**/*.test.ts', { cwd: join(root, 'test', folder) }).map((name) => {
+    const path = join('test', folder, name);
+    const text = readFileSync(join(root, path), 'utf8');
+    const hasTag = (tag: string): boolean => text.includes(`// @module-tag ${tag}`);
+    const tag = folders[folder].find(hasTag);
+    const project = tag === undefined ? folder : `${folder}-${tag}`;
+    return { path, project, isLong: hasTag('long') };
+  });
 }

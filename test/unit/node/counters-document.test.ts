@@ -1,6 +1,6 @@
 /** The counters that OBSERVING.md names exist. */
 
-import { readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -24,9 +24,9 @@ function tableOf(head: string): readonly (readonly string[])[] {
 
 function sourcesOf(...folders: readonly string[]): readonly string[] {
   return folders.flatMap((folder) =>
-    readdirSync(join(root, 'src', folder), { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('.ts'))
-      .map((path) => readFileSync(join(root, 'src', folder, path), 'utf8')),
+    globSync('**/*.ts', { cwd: join(root, 'src', folder) }).map((path) =>
+      readFileSync(join(root, 'src', folder, path), 'utf8'),
+    ),
   );
 }
 

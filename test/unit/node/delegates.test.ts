@@ -230,8 +230,7 @@ describe('the delegate validateMessage', () => {
       const summary = { expected: [], acks: [], responses: [], duplicates: 0 };
       return { kind: 'query', summary: { ...summary, end: 'timeout' } };
     };
-    const from: string[] = [];
-    for await (const answer of node.query('load')) from.push(answer.from);
+    const from = await Array.fromAsync(node.query('load'), (answer) => answer.from);
     expect(from).toEqual(['b']);
   });
 });

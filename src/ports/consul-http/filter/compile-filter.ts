@@ -178,13 +178,10 @@ function regularTest(expression: string, steps: Steps): Test {
   const verdicts = new Map<string, boolean>();
   return (value) => {
     const text = textOf(value);
-    let verdict = verdicts.get(text);
-    if (verdict === undefined) {
+    return verdicts.getOrInsertComputed(text, () => {
       steps.take(size * (text.length + 1));
-      verdict = pattern.matcher(text).find();
-      verdicts.set(text, verdict);
-    }
-    return verdict;
+      return pattern.matcher(text).find();
+    });
   };
 }
 

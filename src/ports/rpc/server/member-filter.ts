@@ -70,11 +70,6 @@ function anchored(expression: string): Matches {
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
   return (text) => {
-    let verdict = verdicts.get(text);
-    if (verdict === undefined) {
-      verdict = matches(text);
-      verdicts.set(text, verdict);
-    }
-    return verdict;
+    return verdicts.getOrInsertComputed(text, matches);
   };
 }

@@ -55,10 +55,8 @@ export function replaceGlobalAgent(globals: ReplacedProperties): void {
 function ownAgent(shared: Agent): FullAgent | undefined {
   const process = currentProcess();
   if (process?.world.tcp === undefined) return undefined;
-  const byProcess = agents.get(shared) ?? new WeakMap<VirtualProcess, FullAgent>();
-  const agent = byProcess.get(process) ?? outsideProcesses(() => copyOf(shared));
-  agents.set(shared, byProcess.set(process, agent));
-  return agent;
+  const byProcess = agents.getOrInsertComputed(shared, () => new WeakMap());
+  return byProcess.getOrInsertComputed(process, () => outsideProcesses(() => copyOf(shared)));
 }
 
 /** A process begins with what the test and the imported modules have set. */

@@ -13,12 +13,10 @@ export class SeededBytes {
 
   /** Each `purpose` has its own sequence of bytes. */
   draw(purpose: string, count: number): Buffer {
-    let stream = this.#streams.get(purpose);
-    if (stream === undefined) {
+    const stream = this.#streams.getOrInsertComputed(purpose, () => {
       const key = createHash('sha256').update(`${this.#seed}/${purpose}`).digest();
-      stream = createCipheriv('aes-256-ctr', key, Buffer.alloc(16));
-      this.#streams.set(purpose, stream);
-    }
+      return createCipheriv('aes-256-ctr', key, Buffer.alloc(16));
+    });
     return stream.update(Buffer.alloc(count));
   }
 }

@@ -65,9 +65,7 @@ class Folder {
     for (const entry of entries) {
       for (const line of entry.lines) this.#entryOf.set(line, entry);
       for (const id of new Set(entry.ids)) {
-        const others = this.#byId.get(id) ?? [];
-        others.push(entry);
-        this.#byId.set(id, others);
+        this.#byId.getOrInsert(id, []).push(entry);
       }
     }
   }
@@ -134,10 +132,9 @@ function seriesOf({ entries, breaks }: Stream, level: Level): readonly (readonly
       const isSame = entry.pattern === pattern || entry.isCutShort;
       if (breaks.has(entry) || (!isSame && level !== 'kinds')) open.clear();
       if (!isSame) pattern = entry.pattern;
-      const series = open.get(pattern) ?? [];
+      const series = open.getOrInsert(pattern, []);
       if (series.length === 0) allSeries.push(series);
       series.push(entry);
-      open.set(pattern, series);
     }
   }
   return allSeries;

@@ -27,7 +27,7 @@ function wordsByPlace(texts: ReadonlySet<string>): ReadonlyMap<string, ReadonlyS
       shapeEnd = at + word.length;
       if (word.length >= idLengthMin) {
         const place = `${word.length} ${shape}`;
-        places.set(place, (places.get(place) ?? new Set<string>()).add(word));
+        places.getOrInsertComputed(place, () => new Set()).add(word);
       }
       shape += /\d/.test(word) || looksRandom(word) ? '#' : word;
     }

@@ -43,8 +43,7 @@ export class Connections {
 
   #way(from: string, to: string, port: string): Way {
     const key = `${from}\n${to}\n${port}`;
-    const route = this.#routes.get(key) ?? { from, to };
-    this.#routes.set(key, route);
+    const route = this.#routes.getOrInsert(key, { from, to });
     return { route, openedAt: this.#run.now, isBroken: false };
   }
 }

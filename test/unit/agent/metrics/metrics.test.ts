@@ -132,10 +132,7 @@ function fed(stats: Partial<NodeStats>[] = [], isSent = true) {
   const member$ = new Subject<MemberEvent>();
   const event$ = new Subject<UserEvent>();
   const query$ = new Subject<IncomingQuery>();
-  let close = (_reason: CloseReason): void => undefined;
-  const closed = new Promise<CloseReason>((resolve) => {
-    close = resolve;
-  });
+  const { promise: closed, resolve: close } = Promise.withResolvers<CloseReason>();
   const left = [...stats];
   const node = {
     member$,

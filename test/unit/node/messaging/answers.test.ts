@@ -133,10 +133,7 @@ describe('a handler', () => {
 
   it('runs for a limited number of queries at once', async () => {
     const { node, ask } = await answerer();
-    let finish = (): void => undefined;
-    const blocked = new Promise<void>((resolve) => {
-      finish = resolve;
-    });
+    const { promise: blocked, resolve: finish } = Promise.withResolvers<void>();
     const called = vi.fn<() => Promise<undefined>>(async () => {
       await blocked;
       return undefined;

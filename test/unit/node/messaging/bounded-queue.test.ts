@@ -7,17 +7,11 @@ function queue(itemsMax = 3): { queue: BoundedQueue<number>; abandoned: number[]
   return { queue: new BoundedQueue<number>(itemsMax, () => abandoned.push(1)), abandoned };
 }
 
-async function all(items: AsyncIterable<number>): Promise<number[]> {
-  const taken: number[] = [];
-  for await (const item of items) taken.push(item);
-  return taken;
-}
-
 describe('a bounded queue', () => {
   it('yields the queued items and then later ones, in order, until it ends', async () => {
     const { queue: items, abandoned } = queue();
     items.push(1);
-    const taken = all(items);
+    const taken = Array.fromAsync(items);
     items.push(2);
     items.push(3);
     items.end();
@@ -31,7 +25,7 @@ describe('a bounded queue', () => {
     expect(await items.next()).toEqual({ done: false, value: 1 });
     expect(items.push(4)).toBe(true);
     items.end();
-    expect(await all(items)).toEqual([2, 4]);
+    expect(await Array.fromAsync(items)).toEqual([2, 4]);
   });
 
   it('keeps its order over many items, however pushing and taking alternate', async () => {
@@ -47,7 +41,7 @@ describe('a bounded queue', () => {
       if (taken.length + 10 > next) items.push(next++);
     }
     items.end();
-    taken.push(...(await all(items)));
+    taken.push(...(await Array.fromAsync(items)));
     expect(taken).toEqual(Array.from({ length: next }, (_, at) => at));
   });
 

@@ -55,12 +55,6 @@ async function asker(options: NodeOptions = {}) {
   };
 }
 
-async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const taken: T[] = [];
-  for await (const item of items) taken.push(item);
-  return taken;
-}
-
 describe('a query', () => {
   it('gives the answers as they come, the acks beside them, and a summary', async () => {
     const { node, underWay, asked, ack, say, finish } = await asker();
@@ -79,7 +73,7 @@ describe('a query', () => {
     ]);
     ack('self');
     say('self', 'one');
-    const answers = all(query);
+    const answers = Array.fromAsync(query);
     ack('b');
     say('b', 'two');
     finish();
@@ -87,7 +81,7 @@ describe('a query', () => {
       { from: 'self', value: utf8('one'), payload: utf8('one') },
       { from: 'b', value: utf8('two'), payload: utf8('two') },
     ]);
-    expect(await all(query.acks)).toEqual(['self', 'b']);
+    expect(await Array.fromAsync(query.acks)).toEqual(['self', 'b']);
     expect(await query.summary).toEqual({ ...ended(), invalid: [], overflowed: 0 });
   });
 
@@ -101,7 +95,7 @@ describe('a query', () => {
     say('a', '"4"');
     say('b', 'junk');
     finish();
-    const answers = await all(query);
+    const answers = await Array.fromAsync(query);
     expectTypeOf(answers[0]?.value).toEqualTypeOf<number | undefined>();
     expect(answers).toMatchObject([{ from: 'a', value: 4 }]);
     expect(await query.summary).toMatchObject({ invalid: ['b'] });
@@ -120,7 +114,7 @@ describe('a query', () => {
     }
     expect((await query.summary).end).toBe('ended');
     expect(endings).toHaveLength(1);
-    expect(await all(query)).toEqual([]);
+    expect(await Array.fromAsync(query)).toEqual([]);
   });
 
   it('continues when only the loop over its acks has ended', async () => {
@@ -131,7 +125,7 @@ describe('a query', () => {
     for await (const from of query.acks) if (from === 'self') break;
     say('self', 'one');
     finish();
-    expect(await all(query)).toHaveLength(1);
+    expect(await Array.fromAsync(query)).toHaveLength(1);
     expect(endings).toEqual([]);
   });
 
@@ -140,7 +134,7 @@ describe('a query', () => {
     const query = node.query('load');
     query.end();
     query.end();
-    expect(await all(query)).toEqual([]);
+    expect(await Array.fromAsync(query)).toEqual([]);
     expect((await query.summary).end).toBe('ended');
     expect(endings).toHaveLength(1);
   });
@@ -153,7 +147,7 @@ describe('a query', () => {
     say('self', 'one');
     controller.abort(new Error('enough'));
     say('b', 'two');
-    await expect(all(query)).rejects.toThrow('enough');
+    await expect(Array.fromAsync(query)).rejects.toThrow('enough');
     await expect(query.summary).rejects.toThrow('enough');
     await vi.waitUntil(() => endings.length === 1, { interval: 1 });
   });
@@ -162,14 +156,14 @@ describe('a query', () => {
     const { node, asked } = await asker();
     const signal = new AbortController() as unknown as AbortSignal;
     const text = 'Option signal is not valid: an object. Give the signal of an AbortController.';
-    await expect(all(node.query('load', '', { signal }))).rejects.toThrow(text);
+    await expect(Array.fromAsync(node.query('load', '', { signal }))).rejects.toThrow(text);
     expect(asked).toEqual([]);
   });
 
   it('that was aborted before is not asked', async () => {
     const { node, asked } = await asker();
     const signal = AbortSignal.abort(new Error('too late'));
-    await expect(all(node.query('load', '', { signal }))).rejects.toThrow('too late');
+    await expect(Array.fromAsync(node.query('load', '', { signal }))).rejects.toThrow('too late');
     expect(asked).toEqual([]);
   });
 
@@ -179,7 +173,7 @@ describe('a query', () => {
       throw new FolkmootError('ERR_QUERY_SIZE', 'too large', { bytes: 2_000, bytesMax: 1_024 });
     };
     const query = node.query('load', 'x'.repeat(2_000));
-    await expect(all(query)).rejects.toMatchObject({ code: 'ERR_QUERY_SIZE' });
+    await expect(Array.fromAsync(query)).rejects.toMatchObject({ code: 'ERR_QUERY_SIZE' });
     await expect(query.summary).rejects.toMatchObject({ code: 'ERR_QUERY_SIZE' });
   }); // TestSerf_Query_sizeLimit
 
@@ -188,7 +182,7 @@ describe('a query', () => {
     const query = node.query('load');
     await underWay();
     await node.shutdown();
-    await expect(all(query)).rejects.toMatchObject({ code: 'ERR_STATE' });
+    await expect(Array.fromAsync(query)).rejects.toMatchObject({ code: 'ERR_STATE' });
     const late = node.query('load');
     await expect(late.summary).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
@@ -200,7 +194,7 @@ describe('a query', () => {
     for (let at = 0; at < answersWaitingMax + 3; at += 1) say(`n${at}`, '');
     finish();
     expect((await query.summary).overflowed).toBe(3);
-    expect(await all(query)).toHaveLength(answersWaitingMax);
+    expect(await Array.fromAsync(query)).toHaveLength(answersWaitingMax);
   });
 });
 

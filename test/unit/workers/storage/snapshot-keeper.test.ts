@@ -116,10 +116,7 @@ describe('a snapshot file that cannot be opened', () => {
     const disk = new MemoryDisk({ [path]: remembered });
     disk.hold();
     const open = disk.open.bind(disk);
-    let answer = (): void => undefined;
-    const gate = new Promise<void>((resolve) => {
-      answer = resolve;
-    });
+    const { promise: gate, resolve: answer } = Promise.withResolvers<void>();
     disk.open = async (...args) => {
       await gate;
       return open(...args);
@@ -155,10 +152,7 @@ describe('a disk that does not answer', () => {
     const disk = new MemoryDisk();
     const open = disk.open.bind(disk);
     const closed = vi.fn<() => Promise<void>>(() => Promise.resolve());
-    let answer = (): void => undefined;
-    const gate = new Promise<void>((resolve) => {
-      answer = resolve;
-    });
+    const { promise: gate, resolve: answer } = Promise.withResolvers<void>();
     disk.open = async (...args) => {
       await gate;
       return Object.assign(await open(...args), { close: closed });

@@ -111,8 +111,7 @@ it('a client is not read while its earlier requests wait, and then gets all resp
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const backend = new ScriptedBackend();
-  let answer: (() => void) | undefined;
-  const answered = new Promise<void>((resolve) => (answer = resolve));
+  const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
   backend.stats = () => answered.then(() => new Map());
   const socket = await connected(backend);
   const numbers = [1, 2, 3, 4, 5];
@@ -121,7 +120,7 @@ it('a client is not read while its earlier requests wait, and then gets all resp
     await nextTurn();
   }
   expect(socket.readableLength).toBe(3 * request('stats', 1).length);
-  answer?.();
+  answer();
   const all = Buffer.concat(numbers.flatMap((seq) => [encodeHeader(seq, ''), Buffer.of(0x80)]));
   await waitFor(() => socket.sent.length >= all.length);
   expect(socket.sent).toEqual(all);
