@@ -1,6 +1,6 @@
 /** What the constructor of an agent needs, also when Node calls it without arguments. */
 
-import type { AgentOptions } from 'node:http';
+import type { Agent, AgentOptions } from 'node:http';
 
 import type { ServiceReader } from '../client-options.ts';
 import { nodeOptionsOf, resolveAgentOptions } from './agent-options.ts';
@@ -23,10 +23,16 @@ const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 export function setUpAgent<Options extends ServiceSocketOptions & AgentOptions>(
   registry: ServiceReader,
   given: Options,
+  globalAgent: Agent,
   global: AgentSetup | undefined,
 ): [setup: AgentSetup, nodeOptions: Options] {
   if (registry === undefined && global !== undefined)
     return [global, nodeOptionsOf(given, global.resolved)];
   const resolved = resolveAgentOptions(given);
-  return [{ registry, resolved }, nodeOptionsOf({ ...agentDefaults, ...given }, resolved)];
+  // Other hosts keep the proxy that `NODE_USE_ENV_PROXY` or `http.setGlobalProxyFromEnv` has given the global agent.
+  const { proxyEnv } = (globalAgent as { readonly options?: AgentOptions }).options ?? {};
+  return [
+    { registry, resolved },
+    nodeOptionsOf({ ...agentDefaults, proxyEnv, ...given }, resolved),
+  ];
 }

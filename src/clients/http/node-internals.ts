@@ -5,12 +5,15 @@
 
 import { Agent } from 'node:http';
 import type { ClientRequest } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
 
-const nodeAgent = Agent.prototype as Agent & {
+interface Internals {
   addRequest?(request: ClientRequest, ...where: unknown[]): void;
-};
+}
 
 /** Lets Node's agent find or create a socket for the request. `where` is the options, or a host and a port. */
 export function addToNodeAgent(agent: Agent, request: ClientRequest, ...where: unknown[]): void {
-  nodeAgent.addRequest?.call(agent, request, ...where);
+  // The method of `node:https` keeps a request with its own `checkServerIdentity` off the connections of others.
+  const { prototype } = agent instanceof HttpsAgent ? HttpsAgent : Agent;
+  (prototype as Internals).addRequest?.call(agent, request, ...where);
 }

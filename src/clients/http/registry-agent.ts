@@ -37,7 +37,7 @@ export class RegistryAgent extends Agent {
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
     const { globalAgent } = http;
     const global = globalAgent instanceof RegistryAgent ? globalAgent.#sockets.setup : undefined;
-    const [setup, nodeOptions] = setUpAgent(registry, options, global);
+    const [setup, nodeOptions] = setUpAgent(registry, options, globalAgent, global);
     // Plain HTTP needs no TLS server name. Without the empty `servername`, Node would compute a name for each request.
     super({ servername: '', ...nodeOptions } as AgentOptions);
     this.#sockets = new ServiceSockets(this, setup);

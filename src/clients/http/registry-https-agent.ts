@@ -6,17 +6,18 @@ import type { AgentOptions, RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { checkServerIdentity } from 'node:tls';
-import type { DetailedPeerCertificate } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { tlsName } from '../../system/network/tls-name.ts';
 import type { ServiceSocketOptions } from './agent-options.ts';
 import { setUpAgent } from './agent-setup.ts';
 import { poolKeyOf } from './chosen-instance.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { OnSocket } from './service-sockets.ts';
 
-/** Options of the HTTPS agent. Certificates are verified against `servername` (default: the URL's host name). */
+/** Options of the HTTPS agent. Certificates are verified against `servername`, which may be an IP address. Default: the URL's host name. */
 export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
 /**
@@ -36,13 +37,15 @@ export class RegistryHttpsAgent extends Agent {
   readonly #sockets: ServiceSockets;
   /** Opens the connections to instances, and caches their TLS sessions. It has no proxy. */
   readonly #direct: Agent;
+  /** The sockets of requests that have brought their own `checkServerIdentity`. Node gives them to no other request. */
+  readonly #singleUse = new WeakSet<Duplex>();
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryHttpsAgentOptions = {}) {
     const { globalAgent } = https;
     const global =
       globalAgent instanceof RegistryHttpsAgent ? globalAgent.#sockets.setup : undefined;
-    const [setup, nodeOptions] = setUpAgent(registry, options, global);
+    const [setup, nodeOptions] = setUpAgent(registry, options, globalAgent, global);
     super(nodeOptions);
     this.#direct = new Agent({ maxCachedSessions: options.maxCachedSessions });
     this.#sockets = new ServiceSockets(this, setup);
@@ -68,26 +71,23 @@ export class RegistryHttpsAgent extends Agent {
   ): Duplex | null | undefined {
     const upstream = this.#sockets.upstreamOf(options);
     if (upstream === undefined) return super.createConnection(options, ...rest);
-    const { servername = upstream.target.host, checkServerIdentity: check = checkServerIdentity } =
-      options;
-    const tls = {
-      ...options,
-      servername,
-      // Without a server name, Node would verify the certificate against the instance's address.
-      checkServerIdentity: (_: string, certificate: DetailedPeerCertificate) =>
-        check(servername || upstream.target.host, certificate),
-      timeout: 0,
-      allowHalfOpen: true,
-    };
-    return this.#sockets.connect(
+    const check = (options.checkServerIdentity ??
+      checkServerIdentity) as typeof checkServerIdentity;
+    const identity = identityOf(options.servername, upstream.target.host, check);
+    const tls = { ...options, ...identity, timeout: 0, allowHalfOpen: true };
+    const socket = this.#sockets.connect(
       upstream,
       options,
       true,
       ({ address: host, port }) => this.#direct.createConnection({ ...tls, host, port }) as Socket,
     );
+    if (check !== (this.options.checkServerIdentity ?? checkServerIdentity))
+      this.#singleUse.add(socket);
+    return socket;
   }
 
   override keepSocketAlive(socket: Duplex): boolean | void {
+    if (this.#singleUse.has(socket)) return false;
     return this.#sockets.release(socket) && super.keepSocketAlive(socket);
   }
 
@@ -100,4 +100,16 @@ export class RegistryHttpsAgent extends Agent {
     this.#sockets.close();
     super.destroy();
   }
+}
+
+/** The options that verify the certificate against `servername`, or else against the service's host name. */
+function identityOf(
+  servername: string | undefined,
+  host: string,
+  check: typeof checkServerIdentity,
+): ConnectionOptions {
+  // Without a server name, Node would verify the certificate against the instance's address.
+  if (servername === '')
+    return { checkServerIdentity: (_, certificate) => check(host, certificate) };
+  return { checkServerIdentity: check, ...tlsName(servername ?? host, check) };
 }

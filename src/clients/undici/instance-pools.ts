@@ -26,7 +26,7 @@ interface InstancePool {
   usedBy: number;
 }
 
-type CreatePool = (origin: string, allowH2: boolean | undefined) => Pool;
+type CreatePool = (request: InstanceOptions) => Pool;
 
 export class InstancePools {
   readonly #create: CreatePool;
@@ -54,12 +54,13 @@ export class InstancePools {
   }
 
   /** The pool for a request to this instance. */
-  for(instance: ServiceInstance, { origin, servername, allowH2 }: InstanceOptions): Pool {
+  for(instance: ServiceInstance, request: InstanceOptions): Pool {
+    const { origin, servername, allowH2 } = request;
     let entry = this.#recent.get(instance);
     if (entry?.origin !== origin || entry.servername !== servername || entry.allowH2 !== allowH2) {
       // The key includes the TLS server name, because a connection for one name cannot be used for another.
       const key = `${instance.service} ${origin} ${servername ?? ''} ${allowH2 ?? ''}`;
-      entry = this.#pools.get(key) ?? this.#open({ key, instance, origin, servername, allowH2 });
+      entry = this.#pools.get(key) ?? this.#open(key, instance, request);
       this.#recent.set(instance, entry);
     }
     entry.usedBy = this.#requests++;
@@ -74,9 +75,9 @@ export class InstancePools {
     await Promise.all(pools.map(({ pool }) => pool.destroy(reason)));
   }
 
-  #open(place: Omit<InstancePool, 'pool' | 'usedBy'>): InstancePool {
-    const { key, instance, origin, servername, allowH2 } = place;
-    const pool = this.#create(origin, allowH2);
+  #open(key: string, instance: ServiceInstance, request: InstanceOptions): InstancePool {
+    const { origin, servername, allowH2 } = request;
+    const pool = this.#create(request);
     // With spread syntax, V8 would give each entry its own shape, and every request would read its entry slowly.
     const entry = { key, instance, origin, servername, allowH2, pool, usedBy: 0 };
     this.#count(entry, 1);

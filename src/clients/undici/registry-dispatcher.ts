@@ -14,6 +14,7 @@ import { markRetries } from './outer-retries.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
+import { verifyingAddress } from './verified-address.ts';
 
 type Handler = Dispatcher.DispatchHandler;
 type Interceptor = Dispatcher.DispatcherComposeInterceptor;
@@ -88,9 +89,11 @@ export class RegistryDispatcher extends Agent {
       resolved,
       pool.connections ? drained : undefined,
     );
-    const pools = new InstancePools(registry, (origin, allowH2) =>
-      this.#adopt(new Pool(origin, allowH2 === undefined ? pool : { ...pool, allowH2 })),
-    );
+    const pools = new InstancePools(registry, (request) => {
+      const { origin, allowH2 } = request;
+      const given = allowH2 === undefined ? pool : { ...pool, allowH2 };
+      return this.#adopt(new Pool(origin, verifyingAddress(given, request)));
+    });
     const dispatch = requests.dispatcher(
       (at, attempt, instance) => pools.for(instance, at).dispatch(at, attempt),
       (request, handler) => sendTracked(requests.open, skipClosed(others), request, handler),

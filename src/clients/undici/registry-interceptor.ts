@@ -3,11 +3,13 @@
 import type { Dispatcher } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
+import type { Send } from './failover.ts';
 import { acceptLegacyHandlers } from './legacy-handlers.ts';
 import { markRetries } from './outer-retries.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
+import { refuseAddress } from './verified-address.ts';
 
 /**
  * Creates an interceptor for `new Agent().compose(registryInterceptor(registry))`. Requests to
@@ -27,8 +29,11 @@ export function registryInterceptor(
   options: RegistryInterceptorOptions = {},
 ): Dispatcher.DispatcherComposeInterceptor {
   const requests = new ServiceRequests(registry, resolveServiceOptions(options));
-  return (dispatch) =>
-    markRetries(
-      acceptLegacyHandlers(requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch)),
-    );
+  return (dispatch) => {
+    const send: Send = (at, attempt) => {
+      refuseAddress(at);
+      return dispatch(at, attempt);
+    };
+    return markRetries(acceptLegacyHandlers(requests.dispatcher(send, dispatch)));
+  };
 }

@@ -40,7 +40,10 @@ export interface RegistryInterceptorOptions extends ClientOptions {
    */
   readonly host?:
     'service' | 'instance' | ((instance: ServiceInstance, url: ServiceHost) => string);
-  /** The name against which certificates are verified. Default: as in undici, the name in the `Host` header. */
+  /**
+   * The name against which certificates are verified. `registryDispatcher` also takes an IP address. Default: as in
+   * undici, the name in the `Host` header.
+   */
   readonly servername?:
     string | ((instance: ServiceInstance, url: ServiceHost) => string | undefined);
   /** Maximum number of bytes kept for a retry, if the request body can be read only once. Default 65,536. */

@@ -14,8 +14,8 @@ import type { ResolvedServiceOptions } from './service-options.ts';
 
 type Options = Dispatcher.DispatchOptions;
 
-/** The options of a request to an instance. Undici's types do not declare `servername` and `allowH2`. */
-export type InstanceOptions = Options & { origin: string; servername?: string; allowH2?: boolean };
+/** The options of a request to an instance. Undici's types do not declare `allowH2`. */
+export type InstanceOptions = Options & { origin: string; allowH2?: boolean };
 
 export class ServiceOrigin {
   readonly upstream: Upstream;
@@ -64,10 +64,7 @@ export class ServiceOrigin {
   }
 
   /** The name for the certificate, if it is not the host name in the URL. A request's own choice comes first. */
-  #servernameOf(
-    instance: ServiceInstance,
-    request: Options & { servername?: string },
-  ): string | undefined {
+  #servernameOf(instance: ServiceInstance, request: Options): string | undefined {
     const { servername } = this.#options;
     const name =
       request.servername ||

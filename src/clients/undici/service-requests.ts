@@ -45,7 +45,7 @@ export class ServiceRequests {
     const known = this.#origins.get(origin);
     if (known !== undefined) return known;
     const { router, options } = this.#client;
-    const url = URL.canParse(origin) ? new URL(origin) : undefined;
+    const url = URL.parse(origin);
     // Undici refuses other protocols. Otherwise a `wss:` request would be sent in clear text.
     const isHttp = url?.protocol === 'http:' || url?.protocol === 'https:';
     const upstream = isHttp ? router.upstreamOf(url.hostname) : undefined;

@@ -13,7 +13,7 @@ import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import {
   RegistryAgent,
@@ -206,6 +206,35 @@ describe('with proxyEnv', () => {
       expect(await answerOf(http.get(`http://127.0.0.1:${plain.port}/`, { agent }))).toBe('proxy');
     },
   );
+});
+
+describe("with a proxy in Node's global agents", () => {
+  async function proxied() {
+    const [proxy, plain, safe] = [await start('proxy'), await start('plain'), await secure()];
+    proxy.server.on('connect', (_, socket) => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'));
+    const at = `http://127.0.0.1:${proxy.port}`;
+    onTestFinished(http.setGlobalProxyFromEnv({ HTTP_PROXY: at, HTTPS_PROXY: at }));
+    return { plain, safe, other: `http://127.0.0.1:${plain.port}/` };
+  }
+
+  it('an agent that replaces them sends only other hosts through that proxy', async () => {
+    const { plain, safe, other } = await proxied();
+    http.globalAgent = new RegistryAgent(registryOf(plain).asRegistry(), { keepAlive: false });
+    https.globalAgent = secureAgentOf(registryOf(safe));
+    const sent = [http.get(url), https.get(secureUrl), http.get(other)];
+    expect(await Promise.all(sent.map(answerOf))).toEqual(['plain', 'safe', 'proxy']);
+    const tunnelled = answerOf(https.get(`https://127.0.0.1:${safe.port}/`));
+    await expect(tunnelled).rejects.toMatchObject({ code: 'ERR_PROXY_TUNNEL' });
+  });
+
+  it('an empty proxyEnv turns the proxy off', async () => {
+    const { plain, other } = await proxied();
+    const agent = new RegistryAgent(registryOf(plain).asRegistry(), {
+      keepAlive: false,
+      proxyEnv: {},
+    });
+    expect(await answerOf(http.get(other, { agent }))).toBe('plain');
+  });
 });
 
 it('an upload whose body fails reports the error of the body first', async () => {
