@@ -7,6 +7,8 @@ import type { MetricDescription, MetricValues, Sample } from '../metrics/metric.
 import { metricsOf } from '../metrics/node-metrics.ts';
 import { metrics } from '../metrics/table.ts';
 import type { FolkmootNode } from '../../node/api.ts';
+import { disposableFunction } from '../../utils/disposable-function.ts';
+import type { DisposableFunction } from '../../utils/disposable-function.ts';
 
 /**
  * Exports the metrics of a node through a meter, until you call the returned function. After the node has shut down, one
@@ -22,7 +24,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 export function exportMetrics(
   node: FolkmootNode,
   meter: Meter = api.getMeter('folkmoot'),
-): () => void {
+): DisposableFunction {
   const source = metricsOf(node);
   const instruments = metrics.flatMap((metric) => instrumentsOf(metric, meter));
   let previous = new Map<string, MetricValues>();
@@ -47,7 +49,7 @@ export function exportMetrics(
   const observables = instruments.map(({ instrument }) => instrument);
   meter.addBatchObservableCallback(collect, observables);
   const stop = (): void => meter.removeBatchObservableCallback(collect, observables);
-  return stop;
+  return disposableFunction(stop);
 }
 
 /** The SDK repeats the last value of a gauge for ever, so a series that has gone gets a final 0. */

@@ -2,3 +2,5 @@
 
 export { exportMetrics } from './export-metrics.ts';
 export { exportSpans } from './export-spans.ts';
+
+export type { DisposableFunction } from '../../utils/disposable-function.ts';
