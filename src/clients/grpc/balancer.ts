@@ -9,6 +9,7 @@ import { experimental, Metadata } from '@grpc/grpc-js';
 import { addressOf } from '../routing/address-of.ts';
 import { shuffle } from '../../utils/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { inCallerContext } from './caller-context.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { Connections, queued } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
@@ -28,6 +29,9 @@ const typeName = 'folkmoot';
  * a special prefix, so that grpc-js keeps its connections when the attribute's value changes.
  */
 export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
+
+/** The key of the attribute with which the resolver says that its first list is still to come. */
+export const awaitedKey = `${instancesKey}.awaited`;
 
 /** Registers Folkmoot's balancer globally in grpc-js. Calling this again changes nothing. */
 export function registerBalancer(): void {
@@ -91,8 +95,9 @@ class LossBalancer implements experimental.LoadBalancer {
       },
       updateState: (state, picker, error) => {
         this.#picker = picker;
-        this.#publish = () =>
-          helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
+        const pick: experimental.Picker['pick'] = (args) =>
+          inCallerContext(args, this.#pick(picker, args));
+        this.#publish = () => helper.updateState(state, { pick }, error);
         this.#publish();
       },
     });
@@ -104,6 +109,10 @@ class LossBalancer implements experimental.LoadBalancer {
     if (!(config instanceof LossBalancerConfig)) return false;
     const inner = experimental.selectLbConfigFromList(config.inner, true);
     if (inner === null) return false;
+    if (awaitedKey in options) {
+      this.#connections.wait();
+      return true;
+    }
     if (endpoints.ok) this.#channel = options[instancesKey] as ChannelInstances | undefined;
     if (!endpoints.ok || endpoints.value.length === 0) {
       // `pick_first` would keep calling the instance that it has picked.

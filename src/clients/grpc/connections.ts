@@ -60,6 +60,11 @@ export class Connections {
     this.#connectSome();
   }
 
+  /** Makes calls wait for the next update. */
+  wait(): void {
+    this.#helper.updateState(CONNECTING, { pick: () => queued }, null);
+  }
+
   /** Makes calls fail with `UNAVAILABLE`, unless they wait for the channel to be ready. */
   fail(details: string): void {
     const picker = new experimental.UnavailablePicker({ details });

@@ -2,8 +2,7 @@
 
 import { experimental, Metadata, status } from '@grpc/grpc-js';
 import type { ChannelOptions } from '@grpc/grpc-js';
-import { combineLatest } from 'rxjs';
-import type { Subscription } from 'rxjs';
+import { combineLatest, Subscription } from 'rxjs';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import { addressOf } from '../routing/address-of.ts';
@@ -25,7 +24,7 @@ import { refuseUnknown } from '../../options/known-options.ts';
 import { optionError } from '../../options/option-error.ts';
 import { parseChoice } from '../../options/parse-option.ts';
 import type { ChangeSet, ServiceInstance, WatchOptions } from '../../registry/api.ts';
-import { instancesKey, registerBalancer } from './balancer.ts';
+import { awaitedKey, instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
 import { endpointOf } from './connections.ts';
 import { demandGrpcVersion } from './grpc-version.ts';
@@ -107,7 +106,7 @@ export function registerResolver(registry: ServiceReader, options: ResolverOptio
   if (typeof scheme !== 'string' || !/^[a-z][a-z0-9+.-]*$/.test(scheme)) {
     throw optionError('scheme', scheme, 'Give lower-case letters, digits, +, . and -.');
   }
-  experimental.registerResolver(scheme, folkmootResolver(registry, options));
+  experimental.registerResolver(scheme, resolverClass(registry, options, true));
 }
 
 /**
@@ -117,6 +116,14 @@ export function registerResolver(registry: ServiceReader, options: ResolverOptio
 export function folkmootResolver(
   registry: ServiceReader,
   options: ResolverOptions = {},
+): ResolverClass {
+  return resolverClass(registry, options, false);
+}
+
+function resolverClass(
+  registry: ServiceReader,
+  options: ResolverOptions,
+  hasBalancer: boolean,
 ): ResolverClass {
   demandGrpcVersion();
   refuseUnknown('', options, resolverOptions);
@@ -154,7 +161,16 @@ export function folkmootResolver(
           takesTurns: own !== undefined,
         },
       );
-      super({ registry, options, where: shared.where, channel, target, listener, config });
+      super({
+        registry,
+        options,
+        where: shared.where,
+        channel,
+        target,
+        listener,
+        config,
+        hasBalancer,
+      });
     }
   };
 }
@@ -176,6 +192,8 @@ interface ResolverParts {
   readonly target: Target;
   readonly listener: Listener;
   readonly config: ServiceConfigResult;
+  /** Whether the channel is sure to belong to the copy of grpc-js that has Folkmoot's balancer. */
+  readonly hasBalancer: boolean;
 }
 
 /** Sends a service's instances to one gRPC channel. Starts at the first `updateResolution`, stops at `destroy`. */
@@ -194,7 +212,11 @@ class ServiceResolver implements experimental.Resolver {
 
   /** The channel hears of each change anyway. A repeated report would never end, because `pick_first` asks again. */
   updateResolution(): void {
-    if (this.#subscription === undefined) this.#follow();
+    if (this.#subscription !== undefined) return;
+    const { listener, config, hasBalancer } = this.#parts;
+    // Until its first report, a channel hides its calls from the balancer, which could then not tell whose they are.
+    if (hasBalancer) listener({ ok: true, value: [] }, { [awaitedKey]: true }, config, '');
+    this.#follow();
   }
 
   destroy(): void {
@@ -219,7 +241,8 @@ class ServiceResolver implements experimental.Resolver {
       // A call has woken the channel, and waits for the first list.
       channel.updates.flush();
     } catch (error) {
-      // The target is not a valid service name.
+      // The target is not a valid service name. That is reported once.
+      this.#subscription = Subscription.EMPTY;
       this.#failLater(errorMessage(error));
     }
   }
@@ -235,7 +258,7 @@ class ServiceResolver implements experimental.Resolver {
     if (isChanged) this.#reportLater();
   }
 
-  /** Reports the instances asynchronously, because grpc-js forbids reporting from inside `updateResolution`. */
+  /** Reports the instances asynchronously, because the balancers of grpc-js expect no list from inside `updateResolution`. */
   #reportLater(): void {
     const { registry } = this.#parts;
     const isUnknown = this.#latest?.length === 0 && registry.isReady === false;

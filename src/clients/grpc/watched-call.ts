@@ -1,6 +1,6 @@
 /** Monitors a gRPC call, to detect that its service instance has died, is slow or returns errors. */
 
-import { status } from '@grpc/grpc-js';
+import { experimental, status } from '@grpc/grpc-js';
 import type { Metadata, StatusObject } from '@grpc/grpc-js';
 
 import { InFlight } from '../liveness/in-flight.ts';
@@ -61,7 +61,7 @@ export class WatchedCall extends InFlight implements CallListener {
     id?: number,
   ): Call {
     const isMovable = this.#channel.isRetried(method, metadata);
-    this.#operation = beginOperation(() => callInfo(method, this.instance));
+    this.#operation = beginOperation(() => callInfo(host, method, this.instance));
     const call = runIn(this.#operation, () => createCall(metadata, host, method, this, id));
     if (isMovable && onMessageSent(call, (bytes) => (this.#movableBytes -= bytes))) {
       this.#movableBytes = movedBytesMax;
@@ -100,26 +100,26 @@ export class WatchedCall extends InFlight implements CallListener {
   }
 }
 
-/** Describes a gRPC call for tracing. `path` has the form `/package.Service/Method`. */
-function callInfo(path: string, { service, node, address, port }: ServiceInstance): OperationInfo {
-  const [, rpcService = '', method = ''] = path.split('/');
+/** Describes a gRPC call with the stable attributes of OpenTelemetry. `path` has the form `/package.Service/Method`. */
+function callInfo(authority: string, path: string, instance: ServiceInstance): OperationInfo {
+  const method = path.slice(1);
   return {
-    name: `${rpcService}/${method}`,
+    name: method,
     kind: 'client',
     attributes: {
-      'rpc.system': 'grpc',
-      'rpc.service': rpcService,
+      'rpc.system.name': 'grpc',
       'rpc.method': method,
-      'folkmoot.service': service,
-      'folkmoot.node': node,
-      'server.address': address,
-      'server.port': port,
+      'server.address': experimental.splitHostPort(authority)?.host ?? authority,
+      'network.peer.address': instance.address,
+      'network.peer.port': instance.port,
+      'folkmoot.service': instance.service,
+      'folkmoot.node': instance.node,
     },
   };
 }
 
 function callOutcome({ code, details }: StatusObject): Outcome {
-  const attributes = { 'rpc.grpc.status_code': code };
+  const attributes = { 'rpc.status_code': status[code] };
   if (code === status.OK) return { attributes };
   return { failure: details, attributes: { ...attributes, 'error.type': status[code] } };
 }

@@ -103,7 +103,8 @@ export function keepDeadlineIn(emitter: unknown): void {
 
 /** Runs `work` without a deadline. Use it for work that continues after the response is sent. */
 export function withoutDeadline<T>(work: () => T): T {
-  return restoreDeadline(undefined, work);
+  // Most requests have no deadline, and V8 can inline only a direct call.
+  return storage.getStore() === undefined ? work() : storage.run(undefined, work);
 }
 
 /** Returns the milliseconds until the current deadline: 0 if it has passed, and `Infinity` if there is none. */
@@ -113,12 +114,6 @@ export function timeLeftMs(): number {
 
 export function currentDeadline(): Deadline | undefined {
   return storage.getStore();
-}
-
-/** Runs `work` with a deadline that {@link currentDeadline} returned earlier. */
-export function restoreDeadline<T>(deadline: Deadline | undefined, work: () => T): T {
-  // Most requests have no deadline, and V8 can inline only a direct call.
-  return storage.getStore() === deadline ? work() : storage.run(deadline, work);
 }
 
 function timeoutMsOf(request: ServedRequest): number {

@@ -60,6 +60,11 @@ export class ObservedOperation {
   }
 }
 
+/** Whether a tracer is subscribed. */
+export function isObserved(): boolean {
+  return operations.hasSubscribers;
+}
+
 /** Begins a traced operation. Returns `undefined` if no tracer is subscribed. */
 export function beginOperation(info: () => OperationInfo): ObservedOperation | undefined {
   if (!operations.hasSubscribers) return undefined;

@@ -1,6 +1,6 @@
 /** Real gRPC servers and clients of a service made by hand. */
 
-import { Client, Server, ServerCredentials, credentials } from '@grpc/grpc-js';
+import { Client, Metadata, Server, ServerCredentials, credentials } from '@grpc/grpc-js';
 import type { ChannelOptions, ServiceDefinition, ServiceError, status } from '@grpc/grpc-js';
 
 import { registerResolver, timeLeftMs, withDeadlineOf } from '../../../src/clients/grpc/index.ts';
@@ -101,13 +101,26 @@ export function clientOf(
   return client;
 }
 
-export function say(client: Client, text: string, deadlineMs = 5_000): Promise<string> {
+export function say(
+  client: Client,
+  text: string,
+  deadlineMs = 5_000,
+  metadata = new Metadata(),
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { deadline: Date.now() + deadlineMs };
-    client.makeUnaryRequest(echo.path, toBytes, toText, text, options, (error, answer) => {
-      if (error !== null) reject(error);
-      else resolve(answer ?? '');
-    });
+    client.makeUnaryRequest(
+      echo.path,
+      toBytes,
+      toText,
+      text,
+      metadata,
+      options,
+      (error, answer) => {
+        if (error !== null) reject(error);
+        else resolve(answer ?? '');
+      },
+    );
   });
 }
 
