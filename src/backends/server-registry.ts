@@ -13,7 +13,7 @@ import type { RegistryParts } from '../registry/registry-parts.ts';
 import { ServiceRegistry } from '../registry/service-registry.ts';
 import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
-import { withoutDeadline } from '../system/requests/deadline.ts';
+import { inBackground } from '../system/requests/background.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './session/server-connection.ts';
 import type { ServerTools } from './session/server-connection.ts';
@@ -69,7 +69,7 @@ export async function openServerRegistry(
     expired: (expiry) => registrations.expire(expiry),
     runCheck: (run) => void runs.run(run).then((result) => connection.ran(result)), // Never rejects.
   });
-  await withoutDeadline(() => connection.open());
+  await inBackground(() => connection.open());
   const { view, ask, address: nodeAddress } = connection;
   const registrations = new Registrations({
     ask,

@@ -1,7 +1,7 @@
 /** The registry's clock on the main thread. Tests can replace the clock to control the time. */
 
 import { timerDelay } from '../utils/timer.ts';
-import { withoutDeadline } from '../system/requests/deadline.ts';
+import { inBackground } from '../system/requests/background.ts';
 import { processNow } from '../system/time/process-now.ts';
 
 export interface Clock {
@@ -14,7 +14,7 @@ export interface Clock {
 export const systemClock: Clock = {
   now: processNow,
   after: (ms, run) => {
-    const timer = withoutDeadline(() => setTimeout(run, timerDelay(ms)));
+    const timer = inBackground(() => setTimeout(run, timerDelay(ms)));
     timer.unref();
     return () => {
       clearTimeout(timer);

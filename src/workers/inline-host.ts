@@ -4,7 +4,7 @@
  * worker threads are not available.
  */
 
-import { withoutDeadline } from '../system/requests/deadline.ts';
+import { inBackground } from '../system/requests/background.ts';
 import { inNextTurn } from '../system/tasks/next-turn.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { EngineSession } from './engine-session.ts';
@@ -96,7 +96,7 @@ class InlineInstance implements EngineInstance {
   /** Delivers the message asynchronously, and without the caller's deadline, as a message port does. */
   post(message: ToEngine): void {
     inNextTurn(() => {
-      if (!this.#isOver) withoutDeadline(() => this.#session?.receive(message));
+      if (!this.#isOver) inBackground(() => this.#session?.receive(message));
     });
   }
 

@@ -26,29 +26,37 @@ afterAll(() => Promise.all([a.shutdown(), b.shutdown()]));
 
 it('the instrumentation creates spans for joins, events, queries and their handlers', async () => {
   using kept = new KeptSpans();
-  const stop = exportSpans(kept.tracer);
-  try {
-    await expect(a.join(['127.0.0.1:1'])).rejects.toThrow('127.0.0.1:1');
-    await a.join([formatAddress(b.address)]);
-    await a.emit('deploy');
-    let within: string | undefined;
-    using _answering = b.answer('load', () => {
-      within = KeptSpans.active;
-      return '1';
-    });
-    await a.query('load').summary;
-    await waitFor(() => kept.named('folkmoot answer load'));
-    expect(within).toBe(kept.named('folkmoot answer load')?.spanContext().spanId);
-    const joins = kept.spans.filter(({ name }) => name === 'folkmoot join');
-    expect(joins.map(({ status }) => status.code)).toEqual([
-      SpanStatusCode.ERROR,
-      SpanStatusCode.UNSET,
-    ]);
-    expect(kept.named('folkmoot event deploy')?.kind).toBe(SpanKind.PRODUCER);
-    expect(kept.named('folkmoot query load')?.kind).toBe(SpanKind.CLIENT);
-  } finally {
-    stop();
-  }
+  using _exporting = exportSpans(kept.tracer);
+  await expect(a.join(['127.0.0.1:1'])).rejects.toThrow('127.0.0.1:1');
+  await a.join([formatAddress(b.address)]);
+  await a.emit('deploy');
+  let within: string | undefined;
+  using _answering = b.answer('load', () => {
+    within = KeptSpans.active;
+    return '1';
+  });
+  await a.query('load').summary;
+  await waitFor(() => kept.named('folkmoot answer load'));
+  expect(within).toBe(kept.named('folkmoot answer load')?.spanContext().spanId);
+  const joins = kept.spans.filter(({ name }) => name === 'folkmoot join');
+  expect(joins.map(({ status }) => status.code)).toEqual([
+    SpanStatusCode.ERROR,
+    SpanStatusCode.UNSET,
+  ]);
+  expect(kept.named('folkmoot event deploy')?.kind).toBe(SpanKind.PRODUCER);
+  expect(kept.named('folkmoot query load')?.kind).toBe(SpanKind.CLIENT);
+});
+
+it('a node that was created in a request answers each query in a trace of its own', async () => {
+  using kept = new KeptSpans();
+  await using node = await kept.tracer.startActiveSpan('request', () =>
+    createNode({ name: 'lazy', bind: '127.0.0.1:0', profile: 'local' }),
+  );
+  using _exporting = exportSpans(kept.tracer);
+  using _answering = node.answer('load', () => '1');
+  await node.query('load').summary;
+  const span = await waitFor(() => kept.named('folkmoot answer load'));
+  expect(span.parentSpanContext).toBeUndefined();
 });
 
 it('a meter reads the metrics until it is stopped', async () => {

@@ -1,7 +1,7 @@
 /** Holds the current connection of a client, and replaces that connection when it is lost. */
 
 import { FolkmootError } from '../../../model/error.ts';
-import { withoutDeadline } from '../../../system/requests/deadline.ts';
+import { inBackground } from '../../../system/requests/background.ts';
 import { connectionError } from './dial.ts';
 import { RpcConnection } from './rpc-connection.ts';
 import type { ResolvedRpcOptions } from './rpc-options.ts';
@@ -46,7 +46,7 @@ export class Link {
     if (present?.loss !== undefined && !this.#options.reconnect) throw present.loss;
     // Several callers may have awaited the same failed connection. Only the first caller opens a new connection.
     if (this.#connection === last || this.#connection === undefined) {
-      this.#connection = withoutDeadline(() => this.#dial(signal));
+      this.#connection = inBackground(() => this.#dial(signal));
     }
     return this.#connection;
   }
