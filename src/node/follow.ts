@@ -2,7 +2,7 @@
 
 import { backOffMs } from '../utils/back-off.ts';
 import { optionError } from '../options/option-error.ts';
-import { withoutDeadline } from '../system/requests/deadline.ts';
+import { inBackground } from '../system/requests/background.ts';
 import { admitSignal } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
@@ -97,7 +97,7 @@ export class Followers<Peer> implements Following<Peer> {
     this.gone(key);
     const run: Run<Peer> = { peer, location, failures: 0, call: undefined, retry: undefined };
     this.#runs.set(key, run);
-    void withoutDeadline(() => this.#call(key, run)); // Never rejects.
+    void inBackground(() => this.#call(key, run)); // Never rejects.
   }
 
   gone(key: string): void {

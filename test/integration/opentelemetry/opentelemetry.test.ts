@@ -59,6 +59,26 @@ it('a node that was created in a request answers each query in a trace of its ow
   expect(span.parentSpanContext).toBeUndefined();
 });
 
+it.each(['worker', 'inline'] as const)(
+  'the followers and listeners of a node run outside the trace that has started them (%s)',
+  async (runtime) => {
+    using kept = new KeptSpans();
+    using _exporting = exportSpans(kept.tracer);
+    const options = { bind: '127.0.0.1:0', profile: 'local', runtime } as const;
+    const active = new Map<string, string | undefined>();
+    await using peer = await createNode({ name: 'peer', ...options });
+    await kept.tracer.startActiveSpan('request', async () => {
+      await using node = await createNode({ name: 'lazy', ...options });
+      await node.join([formatAddress(peer.address)]);
+      node.follow({ join: () => void active.set('follower', KeptSpans.active), leave() {} });
+      node.event$.subscribe(() => active.set('listener', KeptSpans.active));
+      await peer.emit('deploy');
+      await waitFor(() => active.size === 2);
+    });
+    expect(Object.fromEntries(active)).toStrictEqual({ follower: undefined, listener: undefined });
+  },
+);
+
 it('a meter reads the metrics until it is stopped', async () => {
   const exporter = new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE);
   const reader = new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: 3_600_000 });
