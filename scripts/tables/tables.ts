@@ -11,6 +11,7 @@ import { metricsTable } from './metrics.ts';
 import { optionsTable } from './options.ts';
 import { partitionStates } from './partition-states.ts';
 
+import { servedStates } from './served-states.ts';
 import { serviceRecordTable } from './service-record.ts';
 import { sizingTable } from './sizing.ts';
 import { subcommandsTable } from './subcommands.ts';
@@ -34,6 +35,7 @@ export const tables: Readonly<Record<string, () => string>> = {
   'registry-limits': registryLimitsTable,
   'registry-options': () =>
     optionsTable(['registry/options/registry-options.ts', 'RegistryOptions']),
+  'served-states': servedStates,
   'service-options': () => optionsTable(['registry/options/service-options.ts', 'ServiceInput']),
   'service-record': serviceRecordTable,
   sizing: sizingTable,
