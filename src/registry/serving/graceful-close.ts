@@ -102,7 +102,7 @@ export class GracefulClose implements SharedServer {
     this.#server.cut?.();
     for (const traffic of traffics) traffic.cut();
     if (running === 0) return;
-    const message = `The time for stopping is over; requests or connections that were cut off: ${running}. End long ones when the signal of serve's result is aborted, or give a longer timeoutMs.`;
+    const message = `The time for stopping is over; requests or connections that were cut off: ${running}. End long ones when the signal of serve's result is aborted, also those that begin afterwards: call events.addAbortListener in each. Or give a longer timeoutMs.`;
     throw new FolkmootError('ERR_TIMEOUT', message, { running });
   }
 }
