@@ -44,13 +44,8 @@ export class ScheduleArbitrary extends fc.Arbitrary<Schedule> {
   }
 
   /** `context` is what {@link ScheduleArbitrary.generate} or an earlier call has put beside `failed`. */
-  shrink(failed: Schedule, context: unknown): IteratorObject<fc.Value<Schedule>> {
-    const values = this.#simplerValues(failed, context as Progress | undefined);
-    // Before version 5, fast-check needs a stream of its own.
-    return (fc as { stream?(of: typeof values): typeof values }).stream?.(values) ?? values;
-  }
-
-  *#simplerValues(failed: Schedule, before: Progress | undefined): Generator<fc.Value<Schedule>> {
+  *shrink(failed: Schedule, context: unknown): Generator<fc.Value<Schedule>> {
+    const before = context as Progress | undefined;
     for (const { schedule, progress } of simplerThan(failed, this.#parts.limits, before)) {
       yield new fc.Value(schedule, progress);
     }
