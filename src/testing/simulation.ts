@@ -187,7 +187,7 @@ export class Simulation {
     refuseUnknown('', options, restartOptionNames);
     const node = this.#node(id);
     const before = node.options;
-    if (node.isUp || before === undefined) throw stateError(id, 'runs');
+    if (node.isUp || before === undefined) throw stateError(id, 'up');
     const { resume: _resume, catalogue: _catalogue, ...rest } = before;
     const hasMemory = options.memory === 'checkpoint';
     const resume = hasMemory ? { resume: node.checkpoint() } : {};
@@ -457,7 +457,7 @@ export class Simulation {
 
   #running(id: string): SimulatedNode {
     const node = this.#node(id);
-    if (!node.isUp) throw stateError(id, 'does not run');
+    if (!node.isUp) throw stateError(id, 'down');
     return node;
   }
 
@@ -496,8 +496,9 @@ function optionError(option: string, value: string, text: string): FolkmootError
   return new FolkmootError('ERR_OPTION', `${option} ${value} ${text}`, { option, value });
 }
 
-function stateError(id: string, text: string): FolkmootError {
-  return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
+function stateError(id: string, state: 'up' | 'down'): FolkmootError {
+  const text = state === 'up' ? 'runs' : 'does not run';
+  return new FolkmootError('ERR_STATE', `${id} ${text}`, { state, id });
 }
 
 /** The default of the option `bytes`. Full checks need encoded packets, and a custom engine might need them too. */

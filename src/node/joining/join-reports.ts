@@ -1,21 +1,8 @@
 /** The types that tell users which addresses `join` or the search for seeds has tried, and with what result. */
 
-import type { ExchangeFailure } from '../../core/input.ts';
-import type { Address } from '../../model/addresses/address.ts';
+import type { FailedAddress } from '../../model/exchange-failure.ts';
 
-/** One address that could not be joined. */
-export interface FailedAddress {
-  /** The address as it was passed to `join`. */
-  readonly address: string;
-  /** The IP address and port that were dialled; `undefined` if the host name could not be resolved. */
-  readonly dialled: Address | undefined;
-  /** The kind of failure, such as `'refused'`, `'timeout'` or `'undecryptable'`. */
-  readonly reason: Exclude<ExchangeFailure['reason'], 'itself'> | 'address-unknown';
-  /** A description of the failure. */
-  readonly text: string;
-  /** The most likely cause, and how to fix it. */
-  readonly remedy: string;
-}
+export type { FailedAddress };
 
 /** The statistics of one source of seeds, as `node.stats()` lists them. */
 export interface SeedStats {

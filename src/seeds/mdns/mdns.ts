@@ -100,7 +100,7 @@ class RunningMdns implements Mdns {
         'ERR_BIND',
         `mDNS cannot be used (${reasons.join('; ')}). Name a network interface that does multicast ` +
           '(-mdns-iface, or interface= in a seed), or join members by their addresses.',
-        { option: 'discover', reasons },
+        { address: 'mDNS', reason: reasons.join('; '), option: 'discover', reasons },
       );
     }
     this.missing = reasons;

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, expectTypeOf, it } from 'vitest';
+import type { ErrorCode, ErrorDetails, FailedAddress, KeyReport } from '../../../src/index.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 
 const error = new FolkmootError('ERR_BIND', 'The port is taken.', { address: '127.0.0.1:1' });
@@ -23,5 +24,40 @@ describe('an error', () => {
   it('keeps its cause', () => {
     const cause = new Error('EADDRINUSE');
     expect(new FolkmootError('ERR_BIND', 'taken', {}, { cause }).cause).toBe(cause);
+  });
+});
+
+describe('the type of an error', () => {
+  const caught: unknown = error;
+
+  it('narrows `details` by `code`, after `is`, after `instanceof`, and as a declared type', () => {
+    if (!FolkmootError.is(caught) || caught.code !== 'ERR_BIND') throw new Error('not recognised');
+    expectTypeOf(caught.details.address).toEqualTypeOf<string>();
+    const other: unknown = error;
+    if (other instanceof FolkmootError && other.code === 'ERR_JOIN') {
+      expectTypeOf(other.details.failures).toEqualTypeOf<readonly FailedAddress[]>();
+    }
+    const excessOf = ({ code, details }: FolkmootError): number =>
+      code === 'ERR_TAGS_SIZE' ? details.bytes - details.bytesMax : 0;
+    expect(excessOf(new FolkmootError('ERR_TAGS_SIZE', '', { bytes: 9, bytesMax: 5 }))).toBe(4);
+  });
+
+  it('has details for each code, and those of ERR_KEYS are a KeyReport', () => {
+    expectTypeOf<keyof ErrorDetails>().toEqualTypeOf<ErrorCode>();
+    expectTypeOf<ErrorDetails['ERR_KEYS']>().toEqualTypeOf<KeyReport>();
+  });
+
+  it('lets a program read any detail without a check of the code', () => {
+    expectTypeOf<FolkmootError['details']['bytes']>().toBeUnknown();
+  });
+
+  it('can be extended', () => {
+    class Own extends FolkmootError {}
+    const own = new Own('ERR_TIMEOUT', 'late');
+    expect([FolkmootError.is(own), own.details, FolkmootError.name]).toEqual([
+      true,
+      {},
+      'FolkmootError',
+    ]);
   });
 });
