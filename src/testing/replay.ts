@@ -1,5 +1,6 @@
 /** Replays a node's recording: a new engine gets the same inputs at the same times as the recorded engine. */
 
+import { publicTime } from '../utils/public-time.ts';
 import { Engine } from '../core/engine.ts';
 import type { Input } from '../core/input.ts';
 import type { KeyringAccess } from '../core/messaging/keyring.ts';
@@ -106,7 +107,7 @@ function byEngine({ start, steps }: Recording, { onStep }: ReplayOptions): Repla
     const { outputs } = taken;
     onStep?.({
       number: index + 1,
-      at: step.at,
+      at: publicTime(step.at),
       input: step.input,
       facts: shownFacts,
       outputs,
@@ -127,7 +128,14 @@ function byFacts({ base, dropped, steps }: Recording, { onStep }: ReplayOptions)
     const shownFacts = recorded.map((fact) => shownFact(causes.complete(fact)));
     for (const fact of shownFacts) evolve(members, fact);
     facts.push(...shownFacts);
-    onStep?.({ number: dropped + index + 1, at, input, facts: shownFacts, outputs: [], members });
+    onStep?.({
+      number: dropped + index + 1,
+      at: publicTime(at),
+      input,
+      facts: shownFacts,
+      outputs: [],
+      members,
+    });
   }
   const error = steps.at(-1)?.error;
   return { by: 'facts', facts, members, inputs: steps.length, error, ...nothing };

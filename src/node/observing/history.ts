@@ -1,11 +1,12 @@
 /** Reads the journal of membership changes. Lists past changes, and rebuilds the member list of an earlier time. */
 
-import { isDate } from '../../utils/realms.ts';
 import type { Journal, JournalEntry } from '../../journal/journal.ts';
 import { timeText } from '../../journal/time-text.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { FactKind } from '../../model/members/fact.ts';
 import type { Member } from '../../model/members/member.ts';
+import { parseTime } from '../../options/point-in-time.ts';
+import type { PointInTime } from '../../options/point-in-time.ts';
 import { shownMap } from '../../streams/json.ts';
 import { optionError, refuseUnknown } from '../options/option-values.ts';
 
@@ -13,8 +14,8 @@ import { optionError, refuseUnknown } from '../options/option-values.ts';
 export interface HistoryOptions {
   /** Selects only the changes of the node with this name. */
   readonly name?: string | undefined;
-  /** Selects only the changes at or after this time: a `Date`, or Unix milliseconds. */
-  readonly since?: Date | number | undefined;
+  /** Selects only the changes at or after this time: a `Date`, a `Temporal.Instant`, or Unix milliseconds. */
+  readonly since?: PointInTime | undefined;
   /** Selects only the changes of these kinds. */
   readonly kinds?: readonly FactKind[] | undefined;
 }
@@ -41,7 +42,7 @@ export function historyOf(journal: Journal, options: HistoryOptions = {}): reado
  * @throws FolkmootError `ERR_OPTION` if the time is invalid or older than the journal. `details.reachesBackTo` is the
  * earliest time that the journal covers.
  */
-export function membersAt(journal: Journal, time: Date | number): ReadonlyMap<string, Member> {
+export function membersAt(journal: Journal, time: PointInTime): ReadonlyMap<string, Member> {
   const at = parseTime('time', time);
   const { baseAt, entriesMax } = journal;
   if (baseAt !== undefined && at < baseAt) {
@@ -52,15 +53,6 @@ export function membersAt(journal: Journal, time: Date | number): ReadonlyMap<st
   const members = journal.at(at);
   for (const [name, { memberState }] of members) if (memberState === 'none') members.delete(name);
   return shownMap(members);
-}
-
-/** The largest time that a `Date` can represent. */
-const farthestMs = 8.64e15;
-
-function parseTime(option: string, time: unknown): number {
-  const at = isDate(time) ? time.getTime() : time;
-  if (typeof at === 'number' && Math.abs(at) <= farthestMs) return at;
-  throw optionError(option, time, 'Give a Date, or milliseconds since the Unix epoch.');
 }
 
 // All kinds of recorded changes. An object is used instead of an array, so that the compiler detects a missing kind.

@@ -6,6 +6,7 @@ import type { Member } from '../../model/members/member.ts';
 import { historyOf, membersAt } from './history.ts';
 import type { HistoryOptions } from './history.ts';
 import { refuseUnknown } from '../../options/known-options.ts';
+import type { PointInTime } from '../../options/point-in-time.ts';
 import { parseChoice } from '../options/option-values.ts';
 import { memberName } from '../member-name.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -30,13 +31,14 @@ export interface ObservingApi {
    */
   history(options?: HistoryOptions): readonly JournalEntry[];
   /**
-   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. The result includes every change
-   * that this node knew of by then. For a time before the node started, the map is empty.
+   * Returns `members` as they were at a given time: a `Date`, a `Temporal.Instant`, or Unix milliseconds. The
+   * result includes every change that this node knew of by then. For a time before the node started, the map is
+   * empty.
    *
    * @throws FolkmootError `ERR_OPTION` if the time is older than the journal. `details.reachesBackTo` is the earliest
    * time that the journal covers; raise `journalEntriesMax` to cover more.
    */
-  at(time: Date | number): ReadonlyMap<string, Member>;
+  at(time: PointInTime): ReadonlyMap<string, Member>;
   /**
    * Explains why a member has its status: for example, which probe failed, and which nodes suspected the member. The
    * result's `chain` has the steps as data, and `String(result)` gives readable text. The method never throws. If the

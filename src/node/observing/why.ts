@@ -4,6 +4,8 @@ import { reasonsFor } from '../../journal/explanation.ts';
 import type { Reasons, Step } from '../../journal/explanation.ts';
 import { explanationText } from '../../journal/explanation-text.ts';
 import type { Journal } from '../../journal/journal.ts';
+import { parseTime } from '../../options/point-in-time.ts';
+import type { PointInTime } from '../../options/point-in-time.ts';
 
 /** Explains why a member has its status. For a readable form, call {@link Explanation.explain} or `String()`. */
 export class Explanation implements Reasons {
@@ -27,9 +29,9 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one step per line. `now` is the current time, in Unix milliseconds. */
-  explain(now: number = Date.now()): string {
-    return explanationText(this, now);
+  /** Formats the reasons in English, one step per line. The text gives the age of the status at the time `now`. */
+  explain(now: PointInTime = Date.now()): string {
+    return explanationText(this, parseTime('now', now));
   }
 
   toString(): string {

@@ -116,3 +116,22 @@ it('a definition takes a type argument in place of a schema', () => {
     registry.resolve(defineService('x')).map(({ meta }) => meta['any']);`;
   expect(compile(program)).toEqual(compiled);
 });
+
+it('a point in time can be an Instant, and a check of the code narrows the details', () => {
+  const program = `
+    /// <reference lib="esnext.temporal" />
+    import { FolkmootError, type FolkmootNode } from 'folkmoot';
+    declare const node: FolkmootNode;
+    declare const error: unknown;
+    const now = Temporal.Now.instant();
+    export const seen = [node.at(now), node.history({ since: now }), node.why('a').explain(now)];
+    // @ts-expect-error
+    node.at(Temporal.Now.plainDateISO());
+
+    export const own = new FolkmootError('ERR_TIMEOUT', 'late');
+    export const size = FolkmootError.is(error) && error.code === 'ERR_EVENT_SIZE' && error.details;
+    if (size) size.bytes satisfies number;
+    // @ts-expect-error
+    if (size) size.service satisfies string;`;
+  expect(compile(program)).toEqual(compiled);
+});

@@ -34,14 +34,15 @@ describe('a recording', () => {
     node.advance(60_000);
     const seen: string[] = [];
     const result = replay(node.engine.recording(), {
-      onStep: ({ number, input, at }) => seen.push(`${number} ${input.kind} ${at >= 1_000_000}`),
+      onStep: ({ number, input, at }) =>
+        seen.push(`${number} ${input.kind} ${Number.isInteger(at) && at >= 1_000_000}`),
     });
     expect(result).toMatchObject({ by: 'engine', mismatchAt: undefined, error: undefined });
     expect(result.members).toEqual(node.engine.members);
     expect(result.members.get('c')?.status).toBe('failed');
     expect(result.facts).toEqual(factsOf(node.outputs));
     expect(seen.slice(0, 3)).toEqual(['1 start true', '2 packet true', '3 packet true']);
-    expect(seen).toHaveLength(result.inputs);
+    expect(seen.filter((step) => step.endsWith('true'))).toHaveLength(result.inputs);
   });
 
   it('is the same twice, and does not affect later recordings', () => {
