@@ -6,6 +6,7 @@ import type { MessagePort, ResourceLimits, Transferable } from 'node:worker_thre
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
+import { withPermissionRemedy } from './permissions.ts';
 import { withThreadFlags } from './thread-flags.ts';
 
 export interface TextThreadData {
@@ -37,8 +38,8 @@ export class TextPool extends EventEmitter<{ error: [unknown] }> {
       workerData: { task, reply } satisfies TextThreadData,
       transferList: [...transferList, reply],
     };
-    const worker = withThreadFlags(
-      (flags) => new Worker(this.#text, { ...how, ...flags, eval: true }),
+    const worker = withPermissionRemedy(() =>
+      withThreadFlags((flags) => new Worker(this.#text, { ...how, ...flags, eval: true })),
     );
     this.threads.push(worker);
     worker.on('error', (error) => this.emit('error', error));

@@ -7,6 +7,7 @@ import type * as PiscinaPackage from 'piscina';
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
+import { withPermissionRemedy } from './permissions.ts';
 import { TextPool } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';
 import { withThreadFlags } from './thread-flags.ts';
@@ -34,7 +35,9 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
     ...limits,
   };
   if (typeof code === 'string') return new TextPool(code, resourceLimits);
-  return withThreadFlags((flags) => filePool(code, flags, resourceLimits));
+  return withPermissionRemedy(() =>
+    withThreadFlags((flags) => filePool(code, flags, resourceLimits)),
+  );
 }
 
 function filePool(file: URL, flags: ThreadFlags, resourceLimits: ResourceLimits): ThreadPool {

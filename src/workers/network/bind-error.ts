@@ -4,6 +4,7 @@ import { formatAddress } from '../../model/addresses/address.ts';
 import type { Address } from '../../model/addresses/address.ts';
 import { errorCode, errorMessage } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { permissionRemedy } from '../permissions.ts';
 
 const remedies: ReadonlyMap<string, string> = new Map([
   [
@@ -14,6 +15,7 @@ const remedies: ReadonlyMap<string, string> = new Map([
   ['EADDRNOTAVAIL', 'no interface of this host has that address; choose one that has'],
   ['EINVAL', 'that address cannot be listened on; choose one of this host'],
   ['EAFNOSUPPORT', 'this host does not speak that IP version; choose an address of the other'],
+  ['ERR_ACCESS_DENIED', permissionRemedy],
 ]);
 
 const linkLocalRemedy =

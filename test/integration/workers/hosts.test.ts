@@ -34,6 +34,17 @@ const files = {
   ),
 };
 
+function copyPackage(project: HostProject): void {
+  for (const name of ['package.json', 'dist']) {
+    const filter = (path: string): boolean => !/(?:\.map|\.ts|agent)$/.test(path);
+    // Among a release's files, `dist` is a link. A copy of that link would let this test damage the real build.
+    cpSync(realpathSync(join(repository, name)), project.path(`node_modules/folkmoot/${name}`), {
+      recursive: true,
+      filter,
+    });
+  }
+}
+
 describe('a preload', () => {
   it('does not run in the thread, whose scripts still get NODE_OPTIONS', () => {
     using project = new HostProject(files);
@@ -127,14 +138,8 @@ describe('a preload', () => {
 
   it("leaves the thread its permissions, its TLS flags and Yarn's loader", () => {
     using project = new HostProject(files);
-    const known = process.allowedNodeEnvironmentFlags;
-    const flags = [
-      known.has('--permission') ? '--permission' : '--experimental-permission',
-      ...['--allow-fs-read=*', '--allow-worker', '--allow-child-process', '--allow-net'].filter(
-        (flag) => known.has(flag),
-      ),
-    ];
-    const NODE_OPTIONS = `${flags.join(' ')} --no-warnings --tls-min-v1.3 -r ./.pnp.cjs -r "./my agent.cjs"`;
+    const flags = '--permission --allow-fs-read=* --allow-worker --allow-child-process --allow-net';
+    const NODE_OPTIONS = `${flags} --no-warnings --tls-min-v1.3 -r ./.pnp.cjs -r "./my agent.cjs"`;
     expect(project.node(['app.mjs'], { NODE_OPTIONS })).toBe('TLSv1.3,false\nalive from a file\n');
   });
 });
@@ -143,16 +148,29 @@ it.each(['folkmoot/dist/workers/hub.cjs', 'piscina', 're2js'])(
   'a node starts if a file tracer has left out %s, and others post from its thread',
   (missing) => {
     using project = new HostProject(files, Object.keys(manifest.dependencies));
-    for (const name of ['package.json', 'dist']) {
-      const filter = (path: string): boolean => !/(?:\.map|\.ts|agent)$/.test(path);
-      // Among a release's files, `dist` is a link. A copy of that link would let this test damage the real build.
-      cpSync(realpathSync(join(repository, name)), project.path(`node_modules/folkmoot/${name}`), {
-        recursive: true,
-        filter,
-      });
-    }
+    copyPackage(project);
     unlinkSync(project.path(`node_modules/${missing}`));
     const env = { PRELOADS_IN_FOLKMOOT_THREAD: 'true' };
     expect(project.node(['-r', './posts.cjs', 'app.mjs'], env)).toBe('posted\nalive from text\n');
+  },
+);
+
+it.each([
+  ['ERR_WORKER', '--allow-net', 'a file'],
+  ['ERR_WORKER', '--allow-net', 'text'],
+  ['ERR_BIND', '--allow-worker', 'a file'],
+])(
+  'under --permission, %s names all flags if there is only %s (thread from %s)',
+  (code, flag, from) => {
+    const app = `
+    import { createNode } from 'folkmoot';
+    await createNode({ bind: '127.0.0.1:0' }).catch(({ code, message }) => console.log(code, message));`;
+    using project = new HostProject({ 'app.mjs': app }, Object.keys(manifest.dependencies));
+    copyPackage(project);
+    if (from === 'text') unlinkSync(project.path('node_modules/piscina'));
+    const flags = ['--permission', '--no-warnings', '--allow-fs-read=*', flag];
+    expect(project.node([...flags, 'app.mjs'])).toMatch(
+      new RegExp(`^${code} .*needs --allow-worker, --allow-net, and --allow-fs-read`),
+    );
   },
 );
