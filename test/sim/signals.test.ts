@@ -169,3 +169,38 @@ it('a server can restart while its node still leaves, and does not leave after t
   await cluster.settle();
   expect(statusOfN1(cluster)).toBe('failed');
 });
+
+it.each(['SIGUSR2', 'SIGQUIT', 'SIGWINCH'] as const)(
+  '%s belongs to the server too',
+  async (signal) => {
+    const before = process.listenerCount(signal);
+    const heard: string[] = [];
+    using cluster = await startCluster({ nodes: 2 }, ({ name }) => {
+      process.on(signal, () => heard.push(name));
+    });
+    expect(process.listenerCount(signal)).toBe(before);
+    await cluster.call('n2', () => process.kill(process.pid, signal));
+    await cluster.run(1);
+    expect(heard).toEqual(['n2']);
+  },
+);
+
+it("a signal that a server raises and does not hear never reaches the test's process", async () => {
+  using cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const raise = (signal: string) => cluster.call('n1', () => process.kill(process.pid, signal));
+  expect(await raise('SIGWINCH')).toBe(true);
+  await expect(raise('SIGUSR2')).rejects.toThrow('process.kill with its own pid and SIGUSR2');
+});
+
+it('`using` undoes stopOnSignals and leaveOnExit', async () => {
+  using cluster = await startCluster({ nodes: 2 }, (node) => {
+    using _signals = stopOnSignals(node);
+    using _exit = leaveOnExit(node);
+    return process.listenerCount('SIGTERM');
+  });
+  expect(cluster.apps.get('n1')).toBeGreaterThan(0);
+  expect(await cluster.call('n1', () => process.listenerCount('SIGTERM'))).toBe(0);
+  await cluster.call('n1', () => void setTimeout(() => process.exit(0), 1));
+  await cluster.settle();
+  expect(statusOfN1(cluster)).toBe('failed');
+});

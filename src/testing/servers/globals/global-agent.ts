@@ -42,7 +42,12 @@ export function replaceGlobalAgent(globals: ReplacedProperties): void {
     const agent = ownAgent(shared);
     return agent === undefined ? before(request, options) : agent.addRequest(request, options);
   });
-  for (const key of [...settings, ...pools]) globals.redirect(shared, key, () => ownAgent(shared));
+  // The copy of a process has no proxy. Without this, a request to a peer would be written for the machine's proxy.
+  const proxy = Object.getOwnPropertySymbols(shared).filter(
+    ({ description }) => description === 'kProxyConfig',
+  );
+  for (const key of [...settings, ...pools, ...proxy])
+    globals.redirect(shared, key, () => ownAgent(shared));
   globals.redirect(httpAgents, 'globalAgent', () => {
     const process = currentProcess();
     if (process?.world.tcp === undefined) return undefined;

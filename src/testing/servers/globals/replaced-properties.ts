@@ -42,7 +42,7 @@ export class ReplacedProperties {
   }
 
   /** Passes the reads and writes of a data property on to the object that `owner` returns, if it returns one. */
-  redirect(target: object, key: string, owner: () => object | undefined): void {
+  redirect(target: object, key: PropertyKey, owner: () => object | undefined): void {
     const before = Object.getOwnPropertyDescriptor(target, key);
     if (before?.writable !== true) return;
     const get = (): unknown => {

@@ -1,6 +1,7 @@
 /** Moves a real timer into virtual time. A server gets one from a function that a module has stored before the run. */
 
 import { inContext } from '../shims/virtual-timers.ts';
+import { failForThrottle } from '../shims/watched-throttle.ts';
 import { framesBelow } from './real-warnings.ts';
 import { outsideProcesses } from './virtual-process.ts';
 import type { VirtualProcess } from './virtual-process.ts';
@@ -9,6 +10,8 @@ import type { VirtualProcess } from './virtual-process.ts';
 const timerFrame = /node:(internal\/)?(async_hooks|timers)|\(<anonymous>\)/;
 /** Node.js and test runners need real timers for their own work. */
 const hostFrame = /[( ]node:|node_modules[\\/]@?(vitest|jest)/;
+/** These two functions of `node:util` set their timers for the program. */
+const utilFrame = /node:internal\/util\/(debounce|throttle)/;
 
 /** The fields of a `Timeout`. `clearTimeout` takes its callback away. */
 interface RealTimer extends NodeJS.Timeout {
@@ -28,7 +31,10 @@ export function adoptTimer(
   hook: (...args: never[]) => void,
 ): void {
   const caller = framesBelow(hook).find((frame) => !timerFrame.test(frame));
-  if (caller === undefined || hostFrame.test(caller)) return;
+  if (caller === undefined) return;
+  const utility = utilFrame.exec(caller)?.[1];
+  if (utility === undefined && hostFrame.test(caller)) return;
+  if (utility === 'throttle') failForThrottle(process);
   const real = resource as RealTimer;
   const ring = (): void => {
     if (typeof real._onTimeout !== 'function') return void virtual.close();

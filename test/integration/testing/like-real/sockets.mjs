@@ -1,4 +1,4 @@
-import { BlockList, connect, createServer } from 'node:net';
+import { BlockList, BoundSocket, connect, createServer, Socket } from 'node:net';
 import { errorOf, event, host, ignore, portOf } from './helpers.mjs';
 
 /** More than the buffers of a kernel hold. */
@@ -122,6 +122,31 @@ export const programs = {
   'the blockList of a client': async () => {
     const port = await portOf(createServer((peer) => peer.end()));
     return errorOf(() => connect({ port, host, blockList: blockListOf(host) }).toArray());
+  },
+
+  'a BoundSocket for a server and for a client': async () => {
+    const bound = new BoundSocket({ host });
+    const { port, ...address } = bound.address();
+    const server = createServer((peer) => peer.end('welcome')).listen(bound);
+    await event(server, 'listening');
+    const client = new Socket({ handle: new BoundSocket({ host }) }).connect(port, host);
+    return [
+      address,
+      await errorOf(() => new BoundSocket({ host, port })),
+      server.address().port === port,
+      (await client.toArray()).join(),
+      await errorOf(() => bound.address()),
+      await errorOf(() => bound[Symbol.dispose]()),
+      await errorOf(() => createServer().listen(bound)),
+    ];
+  },
+
+  'a closed BoundSocket, and invalid options of one': async () => {
+    const bound = new BoundSocket({ host });
+    const { port } = bound.address();
+    bound.close();
+    const options = [{ host, port }, null, { port: -1 }, { host: 'localhost' }, { reusePort: 1 }];
+    return Promise.all(options.map((given) => errorOf(() => new BoundSocket(given).close())));
   },
 
   'invalid options of a socket': async () => {
