@@ -11,6 +11,7 @@ export interface CheckTls {
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
+  /** The host name or IP address that the server's certificate must have. Default: the host that is dialled. */
   readonly servername?: string;
   /** Whether to accept any certificate. Default false. */
   readonly skipVerify?: boolean;

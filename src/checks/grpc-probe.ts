@@ -9,6 +9,7 @@ import type {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { unescape } from 'node:querystring';
+import { connect as tlsConnect } from 'node:tls';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { ownCheckHeader } from '../model/checks/check-kinds.ts';
@@ -49,11 +50,14 @@ export async function runGrpcProbe(
 async function answerOf(probe: GrpcProbe, signal: AbortSignal, closer: Closer): Promise<Answer> {
   const { host, port, tls } = probe;
   const authority = `${host.includes(':') ? `[${host}]` : host}:${port}`;
-  const target = { lookup: lookUpUntil(signal) };
+  const target = { host, port, lookup: lookUpUntil(signal) };
+  // With its own connection, HTTP/2 would replace an empty server name by the host.
+  const createConnection = (): Socket =>
+    tlsConnect({ ...target, ...tlsOptions(tls, host), ALPNProtocols: ['h2'] });
   const session =
     tls === undefined
       ? connect(`http://${authority}`, target)
-      : connect(`https://${authority}`, { ...target, ...tlsOptions(tls, host) });
+      : connect(`https://${authority}`, { createConnection });
   session.unref();
   const connected = new Promise<Socket>((resolve) => {
     session.once('connect', (_, socket) => resolve(socket));

@@ -9,13 +9,14 @@ import { unescape } from 'node:querystring';
 import { connect as tlsConnect } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 
+import { unbracketed } from '../system/network/tls-name.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { Closer } from './closer.ts';
 import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { lookUpUntil } from './look-up.ts';
-import { tlsOptions, unbracketed } from './tls-options.ts';
+import { tlsOptions } from './tls-options.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 

@@ -3,7 +3,7 @@
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { FullError } from '../transport/connection-error.ts';
 import { isOfNewerProcess } from '../entries/entry-json.ts';
-import { unbracketed } from '../../checks/tls-options.ts';
+import { unbracketed } from '../../system/network/tls-name.ts';
 import { isLoopback } from '../../model/addresses/address.ts';
 import type { EtcdClient, KeyValue } from './etcd-client.ts';
 import { isUnknownLease, refusal } from './etcd-client.ts';

@@ -2,10 +2,10 @@
 
 import { request as requestHttp, Agent as HttpAgent } from 'node:http';
 import type { IncomingMessage, RequestOptions } from 'node:http';
-import { request as requestHttps, Agent as HttpsAgent } from 'node:https';
+import { request as requestHttps } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 
-import { tlsOptions } from '../../checks/tls-options.ts';
+import { trustOptions } from '../../checks/tls-options.ts';
 import { backOffMs } from '../../utils/back-off.ts';
 import { answerTimeout } from '../../system/time/answer-timeout.ts';
 import { RetryAfter } from '../../system/requests/retry-after.ts';
@@ -15,6 +15,7 @@ import type { CredentialSource } from '../settings/credentials.ts';
 import { firstAnswer } from './first-answer.ts';
 import { firstLine, linesOf, readAnswer, TooLargeError } from './http-answers.ts';
 import type { ServerAnswer } from './http-answers.ts';
+import { TlsAgent } from './tls-agent.ts';
 
 /** The default timeout of a request. If a request has a `waitMs`, its timeout is longer by that time. */
 export const requestTimeoutMs = 10_000;
@@ -265,6 +266,7 @@ export class HttpServers {
     const { method, body, headers } = request;
     const agents = this.#agentsOf(request);
     const isSecure = url.protocol === 'https:';
+    const { tls } = this.#options.credentials.latest;
     const options: RequestOptions = {
       method,
       signal,
@@ -274,7 +276,7 @@ export class HttpServers {
         ...headers,
         ...(body !== undefined && { 'Content-Type': 'application/json' }),
       },
-      ...(isSecure && tlsOptions(this.#options.credentials.latest.tls, url.hostname)),
+      ...(isSecure && { ...trustOptions(tls), servername: tls?.servername ?? url.hostname }),
     };
     return new Promise((resolve, reject) => {
       const target = targetOf(url, request);
@@ -302,12 +304,12 @@ function unserved({ host }: URL, { status, text }: ServerAnswer): Error {
 
 interface Agents {
   readonly http: HttpAgent;
-  readonly https: HttpsAgent;
+  readonly https: TlsAgent;
 }
 
 function agentsOf(maxSockets: number): Agents {
   const options = { keepAlive: true, maxSockets, timeout: idleMs };
-  return { http: new HttpAgent(options), https: new HttpsAgent(options) };
+  return { http: new HttpAgent(options), https: new TlsAgent(options) };
 }
 
 function closeIdle({ http, https }: Agents): void {

@@ -139,3 +139,30 @@ describe.each(Object.entries({ tcp, http, grpc }))('a %s check', (_kind, probe) 
     expect([status, /tls\.ca.*NODE_EXTRA_CA_CERTS/.test(output)]).toEqual(['critical', isNamed]);
   });
 });
+
+describe.each(Object.entries({ tcp, http, grpc }))('a %s check over TLS', (_kind, probe) => {
+  // The certificate has `localhost` and 127.0.0.1.
+  it.each([
+    ['127.0.0.1', 'passing', []],
+    ['127.0.0.3', 'critical', []],
+    ['::1', 'critical', []],
+    ['localhost', 'passing', ['localhost']],
+  ])('with the server name %s is %s, and sends the names %j', async (servername, status, sent) => {
+    const names: string[] = [];
+    const SNICallback = (name: string, done: (error: null) => void) => {
+      names.push(name);
+      done(null);
+    };
+    await using server = await listening(createSecureServer({ ...pair, SNICallback }, serving));
+    const atAddress = probe({ tls: { ca, servername } })(server.port);
+    const atName = { ...atAddress, host: 'localhost', url: `https://localhost:${server.port}/` };
+    for (const one of [atAddress, atName]) {
+      const output = status === 'passing' ? '' : `IP: ${servername} is not in the cert's list`;
+      expect(await runProbe(one, signal)).toMatchObject({
+        status,
+        output: expect.stringContaining(output),
+      });
+      expect(names.splice(0)).toEqual(sent);
+    }
+  });
+});
