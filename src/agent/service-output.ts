@@ -7,6 +7,7 @@
 import { write, writeSync } from 'node:fs';
 import { Socket } from 'node:net';
 
+import { unpooled } from '../system/unpooled.ts';
 import { errorCode, errorMessage } from '../utils/error-message.ts';
 import { letGoOfTerminal } from './standard-stream.ts';
 
@@ -61,7 +62,7 @@ export class ServiceOutput {
       if ((isPipe ? stream.writableLength : this.#waitingBytes) > outputBytesMax) {
         this.onLoss('it is not taken fast enough');
       } else if (isPipe) this.#addToBatch(stream, text);
-      else this.#add({ fd: stream.fd, bytes: Buffer.from(text) });
+      else this.#add({ fd: stream.fd, bytes: unpooled(text) });
     };
   }
 

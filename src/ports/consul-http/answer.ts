@@ -2,6 +2,8 @@
 
 import type { Observable } from 'rxjs';
 
+import { unpooled } from '../../system/unpooled.ts';
+
 type Headers = Readonly<Record<string, string>>;
 
 /** An encoded response body that can be sent more than once. */
@@ -10,8 +12,8 @@ export class ReadyBody {
   /** The gzipped body. It is created for the first client that accepts gzip. */
   zipped: Promise<Buffer> | undefined;
 
-  constructor(bytes: Buffer) {
-    this.bytes = bytes;
+  constructor(content: Buffer | string) {
+    this.bytes = unpooled(content);
   }
 }
 
@@ -30,7 +32,7 @@ export class Answer {
     sent = (): void => undefined,
   ) {
     this.status = status;
-    this.body = typeof body === 'string' ? new ReadyBody(Buffer.from(body)) : body;
+    this.body = typeof body === 'string' ? new ReadyBody(body) : body;
     this.headers = headers;
     this.sent = sent;
   }

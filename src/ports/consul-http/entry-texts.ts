@@ -6,6 +6,7 @@
 import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { SlicedQueue } from '../../system/tasks/sliced-queue.ts';
+import { unpooled } from '../../system/unpooled.ts';
 import { ReadyBody } from './answer.ts';
 import type { ShapeContext } from './shapes.ts';
 
@@ -80,7 +81,7 @@ export class EntryTexts<Source extends ServiceInstance | Member, Shape> {
     if (known?.revision === revision && known.index === index && known.member === member)
       return known.texts;
     const texts = this.#shapesOf(source).map((shape) => ({
-      bytes: Buffer.from(`,${JSON.stringify(shape)}`),
+      bytes: unpooled(`,${JSON.stringify(shape)}`),
       node,
       status: this.#statusOf?.(shape),
       parsed: undefined,
@@ -105,7 +106,7 @@ export function parsedEntry(entry: EntryText): unknown {
 }
 
 export function joined(entries: readonly EntryText[]): ReadyBody {
-  if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
+  if (entries.length === 0) return new ReadyBody('[]');
   const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
   // Each entry begins with a comma. Overwrite the first comma with the opening bracket.
   list.write('[');

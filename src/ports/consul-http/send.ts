@@ -6,6 +6,7 @@ import { gzip, gzipSync } from 'node:zlib';
 
 import type { Observable } from 'rxjs';
 
+import { unpooled } from '../../system/unpooled.ts';
 import { acceptsGzip } from '../ui/accepts-gzip.ts';
 import { ReadyBody } from './answer.ts';
 import type { Answer } from './answer.ts';
@@ -43,10 +44,12 @@ export function send(
 }
 
 function compressed(body: Buffer): Promise<Buffer> | undefined {
-  if (body.length <= gzipAtOnceBytesMax) return Promise.resolve(gzipSync(body));
+  if (body.length <= gzipAtOnceBytesMax) return Promise.resolve(unpooled(gzipSync(body)));
   if (compressions >= compressionsMax) return undefined;
   compressions += 1;
-  return promisify(gzip)(body).finally(() => (compressions -= 1));
+  return promisify(gzip)(body)
+    .then(unpooled)
+    .finally(() => (compressions -= 1));
 }
 
 /** The headers to send, as a flat array of names and values. */

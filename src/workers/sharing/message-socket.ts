@@ -6,6 +6,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
 import { inNextTurn } from '../../system/tasks/next-turn.ts';
+import { unpooled } from '../../system/unpooled.ts';
 import { optionError } from '../../options/option-error.ts';
 import { PortCodec } from '../channel/port-codec.ts';
 
@@ -35,7 +36,8 @@ export class MessageSocket<In, Out> {
     const bytes = this.#writer.encode(message);
     const length = Buffer.allocUnsafe(lengthBytes);
     length.writeUInt32BE(bytes.length);
-    this.#socket.write(Buffer.concat([length, bytes]));
+    // The messages for a blocked process wait here.
+    this.#socket.write(unpooled(Buffer.concat([length, bytes])));
   }
 
   #drain(receive: (message: In) => void): void {

@@ -89,3 +89,10 @@ it('the serialiser of entries rejects the request that fails, and answers the ne
   await expect(failing).rejects.toThrow('no registry');
   expect((await Promise.all([before, after])).map(lengthOf)).toEqual([300, 300]);
 });
+
+it('cached entries and lists keep no slab of the buffer pool alive', async () => {
+  const { instances, texts } = await crowded();
+  const entries = await texts.of(() => instances().slice(0, 3));
+  for (const { bytes } of [...entries, joined(entries), joined([])])
+    expect(bytes.buffer.byteLength).toBe(bytes.length);
+});

@@ -1,11 +1,10 @@
 // @module-tag io
 
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { Socket } from 'node:net';
+import { connect, createServer, Socket } from 'node:net';
 import { join } from 'node:path';
 
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { MessageSocket } from '../../../../src/workers/sharing/message-socket.ts';
 import { folderUntil } from '../../../support/machine/temporary-folder.ts';
@@ -30,4 +29,12 @@ it('a process gets the last messages of a peer that has ended, even if it writes
 
   await new Promise((resolve) => socket.once('close', resolve));
   expect(received).toEqual([{ count: 1 }, { count: 2 }, { count: 3 }]);
+});
+
+it('a message that waits for a blocked process keeps no slab of the buffer pool alive', () => {
+  const socket = new Socket();
+  const write = vi.spyOn(socket, 'write').mockReturnValue(false);
+  new MessageSocket<object, object>(socket, () => undefined).send({ count: 1 });
+  const bytes = write.mock.lastCall?.[0] as Buffer;
+  expect(bytes.buffer.byteLength).toBe(bytes.length);
 });
