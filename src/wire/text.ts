@@ -16,20 +16,17 @@ const encoder = new TextEncoder();
 /** Above this length, a call of Node's encoder is faster than a loop. */
 export const shortTextMax = 256;
 
-interface Slices {
-  readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
-  readonly utf8Slice: (this: Uint8Array, start: number, end: number) => string;
-}
-// Undocumented Node.js functions that decode bytes to strings. They have no type declarations. They decode a node name
-// in about 55 ns, which is twice as fast as `TextDecoder`.
-const { latin1Slice, utf8Slice } = Buffer.prototype as unknown as Slices;
+type Decode = (this: Uint8Array, encoding: BufferEncoding, start: number, end: number) => string;
+
+// It takes any `Uint8Array`, and needs no subarray as `TextDecoder` does.
+const { toString: decode } = Buffer.prototype as { readonly toString: Decode };
 
 /** Decodes `bytes[start, end)` to a string, and never fails. {@link encodeText} restores the same bytes. */
 export function decodeText(bytes: Uint8Array, start: number, end: number): string {
   for (let at = start; at < end; at += 1) {
     if ((bytes[at] as number) >= 0x80) return decodeWide(bytes, start, end);
   }
-  return start === end ? '' : latin1Slice.call(bytes, start, end);
+  return start === end ? '' : decode.call(bytes, 'latin1', start, end);
 }
 
 /**
@@ -111,7 +108,7 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 }
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
-  const text = utf8Slice.call(bytes, start, end);
+  const text = decode.call(bytes, 'utf8', start, end);
   // Node.js replaces invalid bytes with U+FFFD. So if the text contains U+FFFD, decode the bytes again with
   // `decodeEscaping`. That function is slower, but preserves invalid bytes.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
