@@ -11,14 +11,15 @@ export interface OwnerPart<Service> {
   readonly version: number;
   readonly services: ReadonlyMap<string, Service>;
   /** The ids of records that are corrupt or need a newer Folkmoot. Such records are counted, but not shown. */
-  readonly unreadable: ReadonlySet<string>;
+  readonly unreadable: ReadonlySet<string> | undefined;
 }
 
 interface MutablePart<Service> {
   epoch: number;
   version: number;
   readonly services: Map<string, Service>;
-  readonly unreadable: Set<string>;
+  /** Made on demand, because hardly any member needs one. */
+  unreadable: Set<string> | undefined;
 }
 
 /** Turns an entry into what the replica keeps. Returns `undefined` if this release cannot read the entry's body. */
@@ -54,7 +55,7 @@ export class CatalogueReplica<Service extends Pick<CatalogueEntry, 'version'>> {
     const changed = new Set<string>();
     for (const delta of deltas) {
       const { owner } = delta;
-      const hadUnreadable = (this.#parts.get(owner)?.unreadable.size ?? 0) > 0;
+      const hadUnreadable = (this.#parts.get(owner)?.unreadable?.size ?? 0) > 0;
       if (!this.#take(delta)) continue;
       changed.add(owner);
       const [id] = this.#parts.get(owner)?.unreadable ?? [];
@@ -112,18 +113,18 @@ export class CatalogueReplica<Service extends Pick<CatalogueEntry, 'version'>> {
     const { id, body } = entry;
     // Delete and reinsert the service, so that the map stays ordered by version.
     part.services.delete(id);
-    part.unreadable.delete(id);
+    part.unreadable?.delete(id);
     if (body === null) return;
     const service = this.#decode(entry, body);
     if (service !== undefined) {
       part.services.set(id, service);
       return;
     }
-    part.unreadable.add(id);
+    (part.unreadable ??= new Set()).add(id);
     this.#recordsUnreadable += 1;
   }
 }
 
 function emptyPart<Service>(epoch: number, version: number): MutablePart<Service> {
-  return { epoch, version, services: new Map(), unreadable: new Set() };
+  return { epoch, version, services: new Map(), unreadable: undefined };
 }

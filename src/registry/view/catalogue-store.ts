@@ -3,6 +3,7 @@
 import { CatalogueReplica } from '../../catalogue/replica.ts';
 import type { ServiceRecord } from '../../model/services/service.ts';
 import { decodeServiceRecord } from '../../wire/service-record.ts';
+import { interned } from './interned.ts';
 
 /** A service record, with the version number and the Lamport time of its last change. */
 export interface KnownService {
@@ -27,7 +28,22 @@ export class CatalogueStore extends CatalogueReplica<KnownService> {
 }
 
 export function knownRecord(record: ServiceRecord): KnownRecord {
-  return { ...record, meta: objectOf(record.meta) };
+  const { id, service, address, port, tags, meta, weight, zone, mode, checks, ...optional } =
+    record;
+  const required = {
+    id,
+    service,
+    address,
+    port,
+    tags: interned(Object.freeze(tags)),
+    meta: interned(objectOf(meta)),
+    weight,
+    zone,
+    mode,
+    checks: interned(Object.freeze(checks.map((check) => Object.freeze(check)))),
+  };
+  // V8 gives a literal without a spread exactly the room that its fields need.
+  return Object.assign(required, optional);
 }
 
 /** Converts a map to an object without a prototype, so that keys such as `__proto__` or `toString` are safe. */

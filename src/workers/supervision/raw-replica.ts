@@ -1,22 +1,19 @@
 /** The encoded services of all members, including those that this release cannot read. A restarted engine resumes from them. */
 
-import { Buffer } from 'node:buffer';
-
+import { binaryText, bytesOfBinary } from '../../utils/bytes.ts';
 import { resumeVersionSkip } from '../../catalogue/order.ts';
 import { CatalogueReplica } from '../../catalogue/replica.ts';
 import type { OwnerPart } from '../../catalogue/replica.ts';
 import type { CatalogueEntry, OwnerDelta } from '../../model/messages/catalogue-message.ts';
 
 interface RawEntry extends Omit<CatalogueEntry, 'body'> {
-  /** One character for each byte. A `Uint8Array` would take over 150 bytes more. */
+  /** The record as {@link binaryText}. */
   readonly body: string;
 }
 
 export class RawReplica extends CatalogueReplica<RawEntry> {
   constructor() {
-    super(({ id, version, time }, body) => {
-      return { id, version, time, body: Buffer.from(body).toString('latin1') };
-    });
+    super(({ id, version, time }, body) => ({ id, version, time, body: binaryText(body) }));
   }
 
   /** Returns one complete list of services for each member that offers services. */
@@ -40,6 +37,5 @@ export class RawReplica extends CatalogueReplica<RawEntry> {
 }
 
 function entryOf(entry: RawEntry): CatalogueEntry {
-  // The bytes are copied out of Node's pool, so that they do not keep the whole pool alive.
-  return { ...entry, body: new Uint8Array(Buffer.from(entry.body, 'latin1')) };
+  return { ...entry, body: bytesOfBinary(entry.body) };
 }

@@ -43,6 +43,25 @@ describe('a name', () => {
 });
 
 describe('an instance', () => {
+  it('shares equal tags, metadata and checks with others, and nobody can change them', async () => {
+    const { node, registry } = await opened();
+    const parts = (version: string) => ({
+      tags: [version],
+      meta: new Map([['__proto__', version]]),
+      checks: [{ name: version, status: 'passing' }] as const,
+    });
+    node.offer('A', 'web', parts('v1'));
+    node.offer('b', 'web', parts('v1'));
+    node.offer('b', 'next', parts('v2'));
+    const [first, second] = registry.listed('web');
+    for (const part of ['tags', 'meta', 'checks'] as const) {
+      expect(first?.[part]).toBe(second?.[part]);
+      expect(Object.isFrozen(first?.[part])).toBe(true);
+      expect(JSON.stringify(registry.pick('next')?.[part])).toContain('v2');
+    }
+    expect(Object.isFrozen(first?.checks[0])).toBe(true);
+  });
+
   it('without a port is resolved, except for those who need one', async () => {
     const { node, registry } = await opened();
     node.offer('A', 'cron', { port: 0 });
