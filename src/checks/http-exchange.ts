@@ -10,6 +10,7 @@ import { connect as tlsConnect } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 
 import { unbracketed } from '../system/network/tls-name.ts';
+import { unpooled } from '../system/unpooled.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { Closer } from './closer.ts';
@@ -27,6 +28,14 @@ const checkBodyWaitMs = 100;
 const onlyHttp1 =
   /^(?:(?:proxy-)?connection|keep-alive|transfer-encoding|upgrade|http2-settings|te)$/;
 
+/** What all runs of a check have in common. */
+interface Request {
+  readonly url: URL;
+  readonly http1Bytes: Buffer;
+}
+
+const requests = new WeakMap<HttpProbe, Request>();
+
 /** Sends the request, resolves with the response, and closes the connection. Rejects if `signal` aborts. */
 export async function exchange(
   probe: HttpProbe,
@@ -34,7 +43,7 @@ export async function exchange(
   closer: Closer,
 ): Promise<HttpAnswer> {
   signal.throwIfAborted();
-  const url = new URL(probe.url);
+  const { url, http1Bytes } = requests.getOrInsertComputed(probe, requestOf);
   const socket = open(url, probe, signal);
   socket.unref();
   const abort = (): void => void socket.destroy(signal.reason as Error);
@@ -45,7 +54,7 @@ export async function exchange(
     const session = isHttp2 ? connectByHttp2(url, { createConnection: () => socket }) : undefined;
     const answer = await (session
       ? overHttp2(session, socket, url, probe)
-      : overHttp1(socket, url, probe));
+      : overHttp1(socket, http1Bytes, probe));
     signal.throwIfAborted();
     if (session) closer.closeSession(session, socket);
     else closer.close(socket);
@@ -56,6 +65,14 @@ export async function exchange(
   } finally {
     signal.removeEventListener('abort', abort);
   }
+}
+
+function requestOf(probe: HttpProbe): Request {
+  const url = new URL(probe.url);
+  const lines = Object.entries(headersOf(url, probe)).map(([name, value]) => `${name}: ${value}`);
+  const head = [`${probe.method} ${pathOf(url)} HTTP/1.1`, ...lines, '', ''].join('\r\n');
+  const bytes = Buffer.concat([Buffer.from(head, 'latin1'), Buffer.from(probe.body ?? '')]);
+  return { url, http1Bytes: unpooled(bytes) };
 }
 
 function open({ protocol, hostname, port }: URL, { tls }: HttpProbe, signal: AbortSignal): Socket {
@@ -81,7 +98,7 @@ function secured(socket: TLSSocket): Promise<void> {
   });
 }
 
-function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnswer> {
+function overHttp1(socket: Socket, request: Buffer, probe: HttpProbe): Promise<HttpAnswer> {
   const reader = new AnswerReader(probe.method);
   return new Promise((resolve, reject) => {
     const settle = (): void => {
@@ -103,9 +120,7 @@ function overHttp1(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
     });
     socket.once('error', (error) => (reader.hasHead ? settle() : reject(error)));
     socket.once('close', settle);
-    const lines = Object.entries(headersOf(url, probe)).map(([name, value]) => `${name}: ${value}`);
-    const head = [`${probe.method} ${pathOf(url)} HTTP/1.1`, ...lines, '', ''].join('\r\n');
-    socket.write(Buffer.concat([Buffer.from(head, 'latin1'), Buffer.from(probe.body ?? '')]));
+    socket.write(request);
   });
 }
 

@@ -16,21 +16,36 @@ import { critical } from './outcome.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
+/** What the outputs of all runs of a check have in common. */
+interface Wording {
+  readonly what: string;
+  readonly secrets: readonly string[];
+}
+
+const wordings = new WeakMap<HttpProbe, Wording>();
+
 export async function runHttpProbe(
   probe: HttpProbe,
   signal: AbortSignal,
   closer = new Closer(),
 ): Promise<CheckOutcome> {
-  const what = `${probe.method} ${shownUrl(probe.url)}`;
+  const wording = wordings.getOrInsertComputed(probe, wordingOf);
   try {
-    return judged(probe, what, await followed(probe, signal, closer));
+    return judged(probe, wording, await followed(probe, signal, closer));
   } catch (error) {
-    return critical(what, error);
+    return critical(wording.what, error);
   }
 }
 
-function judged(probe: HttpProbe, what: string, answer: FollowedAnswer): CheckOutcome {
-  const secrets = secretsOf(probe);
+function wordingOf(probe: HttpProbe): Wording {
+  return { what: `${probe.method} ${shownUrl(probe.url)}`, secrets: secretsOf(probe) };
+}
+
+function judged(
+  probe: HttpProbe,
+  { what, secrets }: Wording,
+  answer: FollowedAnswer,
+): CheckOutcome {
   const line = `${what}: ${answer.status} ${withoutSecrets(answer.reason, secrets)}`.trimEnd();
   const failed = answer.withheld === undefined ? line : `${line} (${answer.withheld})`;
   const body = answer.body.toString('utf8', 0, checkBodyBytesMax);
