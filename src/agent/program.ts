@@ -1,16 +1,21 @@
 /** Selects the subcommand of `folkmoot`. Loads only that subcommand's code, to keep the start-up fast. */
 
+import { refuseOldNode } from '../system/processes/old-node.ts';
 import { FolkmootError } from '../model/error.ts';
 import { printableLines } from './commands/printable.ts';
 import { versionText } from './commands/version.ts';
 import type { ProgramHost } from './program-host.ts';
 
+/** The codes of a wrong argument and of an old Node.js. Their messages say all that the user needs. */
+const startErrors: ReadonlySet<string> = new Set(['ERR_OPTION', 'ERR_RUNTIME']);
+
 /** Runs the subcommand in `args` (`process.argv.slice(2)`). Resolves to the exit code, even after a usage error. */
 export async function runProgram(args: readonly string[], host: ProgramHost): Promise<number> {
   try {
+    refuseOldNode();
     return await dispatch(args, host);
   } catch (error) {
-    if (!FolkmootError.is(error) || error.code !== 'ERR_OPTION') throw error;
+    if (!FolkmootError.is(error) || !startErrors.has(error.code)) throw error;
     host.err(`${printableLines(error.message)}\n`);
     return 1;
   }

@@ -13,6 +13,7 @@ import type { RegistryParts } from '../registry/registry-parts.ts';
 import { ServiceRegistry } from '../registry/service-registry.ts';
 import { RoundRobin } from '../registry/lookup/round-robin.ts';
 import { TypedInstances } from '../registry/lookup/typed-instances.ts';
+import { refuseOldNode } from '../system/processes/old-node.ts';
 import { inBackground } from '../system/requests/background.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './session/server-connection.ts';
@@ -62,6 +63,7 @@ export async function openServerRegistry(
   options: ResolvedServerOptions,
   tools: ServerTools = systemTools,
 ): Promise<FolkmootRegistry> {
+  refuseOldNode();
   const { name, log, registry } = options;
   const { zone, limits } = registry;
   const { clock, random, pause } = tools;

@@ -77,5 +77,6 @@ export interface ErrorDetails {
     readonly matching: number;
     readonly responses: number;
   };
+  readonly ERR_RUNTIME: { readonly version: string };
   readonly ERR_WORKER: { readonly restarts?: number };
 }

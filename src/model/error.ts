@@ -53,6 +53,8 @@ export type ErrorCode =
   | 'ERR_TIMEOUT'
   /** Another node has the same name, and has won the members' vote. `details`: `{ name, matching, responses }`. */
   | 'ERR_NAME_CONFLICT'
+  /** The version of Node.js is too old. `details`: `{ version }`. */
+  | 'ERR_RUNTIME'
   /** The node's worker thread did not start, or has died. `details`: `{ restarts }`, if the thread has ended. */
   | 'ERR_WORKER';
 

@@ -4,6 +4,7 @@ import { DeadlineQueue } from '../core/deadline-queue.ts';
 import { Engine } from '../core/engine.ts';
 import type { Output } from '../core/output.ts';
 import { unmapIp } from '../model/addresses/address.ts';
+import { refuseOldNode } from '../system/processes/old-node.ts';
 import { openPacket, sealPacket } from '../wire/packet.ts';
 import type { FaultEvent } from './fault-event.ts';
 import { CatalogueHistory } from './invariants/catalogue-history.ts';
@@ -75,6 +76,7 @@ export class Cluster implements World<SimulatedNode> {
   #packetsLost = 0;
 
   constructor(options: ClusterSetting) {
+    refuseOldNode();
     this.seed = options.seed;
     this.trace = new Trace(options.trace);
     this.driver = options.driver;

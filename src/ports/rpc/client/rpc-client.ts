@@ -20,6 +20,7 @@ import {
   streamRecord,
 } from '../protocol.ts';
 import type { CommandName, RequestOf, ResponseOf, StreamRecord } from '../protocol.ts';
+import { refuseOldNode } from '../../../system/processes/old-node.ts';
 import type { ExtensionName } from '../server/extensions.ts';
 import { agentMember } from './agent-member.ts';
 import type { AgentMember } from './agent-member.ts';
@@ -74,6 +75,7 @@ const noBytes = new Uint8Array(0);
  * ```
  */
 export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcClient> {
+  refuseOldNode();
   const client = new RpcClient(parseRpcOptions(options));
   await client.connect(options.signal);
   return client;
