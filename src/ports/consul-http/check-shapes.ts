@@ -1,5 +1,6 @@
 /** Health checks in the JSON format of Consul. */
 
+import { withoutHealthText } from '../../model/checks/health-text.ts';
 import type { Member } from '../../model/members/member.ts';
 import type { CheckStatus, CheckSummary } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -96,17 +97,18 @@ function serfStatus(member: Member, hasStaleServices: boolean): CheckStatus {
 const out = { status: 'critical', type: 'maintenance' } as const;
 
 /** Converts a check to Consul's format. Outputs are not gossiped, so a check of another node has an empty output. */
-function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
+function shown(check: CheckSummary, instance: ServiceInstance, context: ShapeContext): Check {
   const { name, status, id = name, title, notes = '', kind = '' } = check;
-  const last = own.outputOf(instance, name);
+  const last = context.own.outputOf(instance, name);
+  // Hide the output if the check's status has changed since the output was recorded.
+  const output = last?.status === status ? last.output : '';
   return {
     node: instance.node,
     id,
     name: title ?? titleOf(name, instance),
     status,
     notes,
-    // Hide the output if the check's status has changed since the output was recorded.
-    output: last?.status === status ? last.output : '',
+    output: context.isForStranger === true ? withoutHealthText({ name, kind, output }) : output,
     type: kind,
   };
 }

@@ -26,6 +26,8 @@ export interface ShapeContext {
   /** Returns the blocking-query index of an instance. The result stays the same for the same instance object. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
+  /** Whether the reader is on another machine and has no token. */
+  readonly isForStranger?: boolean;
 }
 
 /** The Consul version that this server reports. Clients use it to decide which features they may use. */

@@ -2,26 +2,21 @@
 
 import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
+import { withoutHealthText } from '../../model/checks/health-text.ts';
+import type { OutputsAnswer } from '../../model/services/status-history.ts';
 import { Places } from './places.ts';
 import { historyMax } from './protocol.ts';
 import type { NodeThen, ShownHistory, ShownReasons, ShownThen } from './protocol.ts';
 import { shownNode } from './shown.ts';
 import type { UiSources } from './ui-sources.ts';
 
-type DataRoute = (query: URLSearchParams) => Promise<unknown>;
+type DataRoute = (query: URLSearchParams, isStranger: boolean) => Promise<unknown>;
 
 /** The routes, by their path below `data/`. If a route throws, the response is 400 with the error's message. */
 export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
   const places = new Places(sources);
   return new Map<string, DataRoute>([
-    [
-      'outputs',
-      (query) =>
-        sources.registry.outputsWithHistory({
-          node: query.get('node') ?? '',
-          id: query.get('id') ?? '',
-        }),
-    ],
+    ['outputs', (query, isStranger) => outputsOf(query, isStranger, sources)],
     ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
     ['steps', async (query) => historyOf(query.get('node'), sources)],
     ['then', async (query) => clusterAt(Number(query.get('time')), sources)],
@@ -31,6 +26,18 @@ export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
     ],
     ['places', () => places.read()],
   ]);
+}
+
+async function outputsOf(
+  query: URLSearchParams,
+  isStranger: boolean,
+  { registry }: UiSources,
+): Promise<OutputsAnswer> {
+  const instance = { node: query.get('node') ?? '', id: query.get('id') ?? '' };
+  const answer = await registry.outputsWithHistory(instance);
+  if (!isStranger) return answer;
+  const outputs = answer.outputs.map((check) => ({ ...check, output: withoutHealthText(check) }));
+  return { ...answer, outputs };
 }
 
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {

@@ -21,7 +21,10 @@ function ask(facts: readonly Fact[], path: string, query: string, journalEntries
     why: (name: string) => reasonsFor(journal, name, observer),
     at: (time: number) => membersAt(journal, time),
   };
-  return dataRoutes({ node } as unknown as UiSources).get(path)?.(new URLSearchParams(query));
+  return dataRoutes({ node } as unknown as UiSources).get(path)?.(
+    new URLSearchParams(query),
+    false,
+  );
 }
 
 const leave = [
