@@ -36,6 +36,12 @@ export function parseSocketAddress<Port extends number | undefined>(
   text: unknown,
   defaults: { readonly ip: string; readonly port: Port },
 ): { readonly ip: string; readonly port: number | Port } {
+  if (typeof text === 'string' && parseCidr(text) !== undefined) {
+    const instead = option.endsWith('bind')
+      ? 'Give the subnet as advertise.'
+      : 'For all addresses of this machine, give 0.0.0.0.';
+    throw optionError(option, text, `Give an IP address, not a subnet. ${instead}`);
+  }
   const parts = typeof text === 'string' ? parseHostPort(text) : undefined;
   const ip = parts === undefined || parts.host === '' ? defaults.ip : parseIp(parts.host);
   if (parts === undefined || ip === undefined || ip === '') {
@@ -113,7 +119,11 @@ export function parseCidrs(option: string, texts: unknown): readonly Cidr[] {
   return texts.map((text: unknown) => {
     const block = typeof text === 'string' ? parseCidr(text) : undefined;
     if (block !== undefined) return block;
-    throw optionError(option, text, "Give blocks such as '10.0.0.0/8' or 'fd00::/8'.");
+    throw optionError(
+      option,
+      text,
+      "Give blocks such as '10.0.0.0/8' or 'fd00::/8'. An IPv4 address needs all four parts, without leading zeros.",
+    );
   });
 }
 

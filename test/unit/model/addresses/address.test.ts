@@ -101,6 +101,17 @@ describe('a list of CIDR blocks', () => {
     expect(isIpAllowed('11.0.0.1', [])).toBe(true);
   });
 
+  it('reads a block of mapped addresses as the same IPv4 block', () => {
+    expect(parseCidr('::ffff:10.0.0.0/104')).toEqual(['10.0.0.0', 8]);
+  });
+
+  it.each(['172.16/12', '10/8', '010.0.0.0/8', '0xa.0.0.0/8', '167772160/8'])(
+    'refuses %j, which would be read as another network',
+    (text) => {
+      expect(parseCidr(text)).toBeUndefined();
+    },
+  );
+
   it.each(['10.0.0.0', '10.0.0.0/33', 'ten/8', ''])('refuses the block %j', (text) => {
     expect(parseCidr(text)).toBeUndefined();
   });
