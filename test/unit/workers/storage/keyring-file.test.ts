@@ -185,6 +185,19 @@ describe('a keyring with a file', () => {
     expect(access.wasStartedWith(fingerprintOf(one))).toBe(false);
   });
 
+  it('counts on a key once it is used, but not on one that was only installed', () => {
+    const [one, two, stray] = [keyOf(16, 1), keyOf(16, 2), keyOf(16, 3)];
+    const access = keyringAccess(new Keyring([one]), undefined, [one]);
+    access.install(two);
+    access.install(stray);
+    access.use(two);
+    access.use(one);
+    expect([two, stray].map((key) => access.wasStartedWith(fingerprintOf(key)))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
   it('has no file if it is given none', () => {
     const access = keyringAccess(new Keyring([keyOf(16, 1)]));
     expect(access.install(keyOf(16, 2))).toBeUndefined();

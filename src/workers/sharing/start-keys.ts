@@ -1,0 +1,40 @@
+/**
+ * Compares the keys in the options of a new process with those of the shared node. The node keeps its own, so a
+ * process that is meant to replace a leaked key must not start as if it had done so.
+ */
+
+import { sameBytes } from '../../utils/bytes.ts';
+
+/** The primary key comes first. */
+type Keys = readonly Uint8Array[];
+
+export interface NodeKeys {
+  readonly present: Keys;
+  /** The keys in the options of the process that runs the engine. */
+  readonly atStart: Keys;
+}
+
+/** Whether a process with the keys `given` may share the node. */
+export function fitsNode(given: Keys, node: NodeKeys): boolean {
+  // In each step of a rotation, the configuration and the node have each other's primary key.
+  const isCompatible = hasPrimaryOf(given, node.present) && hasPrimaryOf(node.present, given);
+  return isCompatible || isUnchanged(given, node);
+}
+
+/** Whether the node accepts a key that was taken out of the configuration, or was never put there. */
+export function keepsOtherKeys(given: Keys, node: NodeKeys): boolean {
+  return !isUnchanged(given, node) && !node.present.every((key) => has(given, key));
+}
+
+/** After a rotation by gossip, a worker may restart with the configuration that the others were started with. */
+function isUnchanged(given: Keys, { atStart }: NodeKeys): boolean {
+  return given.length === atStart.length && given.every((key) => has(atStart, key));
+}
+
+function hasPrimaryOf(keys: Keys, [primary]: Keys): boolean {
+  return primary !== undefined && has(keys, primary);
+}
+
+function has(keys: Keys, key: Uint8Array): boolean {
+  return keys.some((one) => sameBytes(one, key));
+}
