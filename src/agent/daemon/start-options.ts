@@ -23,10 +23,11 @@ export function refuseFaults({ handlers, registry }: ResolvedAgent): void {
  * @throws FolkmootError if the node or its registry could not start with them.
  */
 export function startOptions(
-  { node, join, registry, tagsFile }: ResolvedAgent,
+  { node, join, registry, tagsFile, discovery }: ResolvedAgent,
   more: NodeOptions,
 ): ResolvedOptions {
-  const options = withSeeds(resolveOptions({ ...node, ...more }, undefined, keyNaming), join);
+  const resolved = resolveOptions({ ...node, ...more }, undefined, keyNaming);
+  const options = withSeeds(resolved, join, discovery !== undefined);
   if (registry === undefined) return options;
   try {
     parseTags(withRegistryTag(options.runtime.engine.tags, Date.now()));

@@ -131,7 +131,26 @@ it.each([
   'a rejoin ignores old events: $ignores, with replay $replay and snapshot $snapshot',
   ({ replay, snapshot, ignores }) => {
     const options = resolveOptions({ bind: '127.0.0.1:0', ...(snapshot && { snapshot }) });
-    const plan = { retry: [], replay } as unknown as JoinPlan;
+    const plan = { start: [], retry: [], replay } as unknown as JoinPlan;
     expect(withSeeds(options, plan).runtime.engine.rejoinIgnoresOld).toBe(ignores);
+  },
+);
+
+it.each([
+  { plan: { retry: ['10.0.0.1'] }, hasDiscovery: false, ignores: true },
+  { plan: { start: ['10.0.0.1'] }, hasDiscovery: false, ignores: true },
+  { plan: {}, hasDiscovery: true, ignores: true },
+  { plan: {}, hasDiscovery: false, ignores: false },
+  { plan: { start: ['10.0.0.1'], replay: true }, hasDiscovery: true, ignores: false },
+])(
+  'a member that dials first brings no old events to an agent that joins by itself: %j',
+  ({ plan, hasDiscovery, ignores }) => {
+    const whole = { start: [], retry: [], replay: false, ...plan } as unknown as JoinPlan;
+    const { engine } = withSeeds(
+      resolveOptions({ bind: '127.0.0.1:0' }),
+      whole,
+      hasDiscovery,
+    ).runtime;
+    expect(engine.seedsIgnoreOld).toBe(ignores);
   },
 );
