@@ -14,6 +14,7 @@ import { goFlags, isSwitch, opposite } from './go-flags.ts';
 import { helpGroupOf } from './help-groups.ts';
 import type { ProgramHost } from './program-host.ts';
 import { booleanOf } from '../options/boolean-text.ts';
+import { replacedValues, settingsOf } from './repeated-flags.ts';
 import { startSubcommand } from './start-flags.ts';
 
 /** Serf's exit code for a missing or unknown subcommand. */
@@ -90,6 +91,8 @@ export class CommandLine {
       // Drop the flags of an unknown subcommand. Otherwise `--help` would make the `commander` library print the help
       // instead of reporting the error.
       const flags = known === undefined ? [] : goFlags(args, known.options);
+      for (const text of replacedValues(settingsOf(flags, known?.options ?? [])))
+        this.#host.err(`${text}\n`);
       await this.#root.parseAsync([name, ...flags], { from: 'user' });
       return this.#exitCode;
     } catch (error) {

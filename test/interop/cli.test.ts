@@ -37,7 +37,7 @@ describeWithPeers('Folkmoot’s command line', (peer) => {
   it('says that a query is dispatched before anybody has answered', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'a' }));
-    const args = [program, 'query', '-node=nobody', '-timeout=60s', 'load'];
+    const args = [program, 'query', '-tag=role=none', '-timeout=60s', 'load'];
     const env = { FOLKMOOT_RPC_ADDR: agent.rpcAddress };
     const child = crew.add(new Child({ command: process.execPath, args, env }));
     await waitFor(() => child.text() === "Query 'load' dispatched", { describe: 'it says so' });

@@ -69,6 +69,8 @@ describeWithPeers('a script for serf', (peer) => {
     expect(theirs[0]).not.toBe(version);
     expect(theirs).toContain('web-1 alive');
     expect(theirs.at(-1)).toBe('the agent ended with 0');
-    expect(fromFolkmoot.slice(1)).toEqual(theirs.slice(1));
+    const warning = "The agent knows no member 'web-9'. Did you mean 'web-1'?";
+    expect(fromFolkmoot).toContain(warning);
+    expect(fromFolkmoot.slice(1).filter((line) => line !== warning)).toEqual(theirs.slice(1));
   });
 });

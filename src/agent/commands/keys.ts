@@ -151,6 +151,11 @@ async function attempt(
     const listed = await listKeys(context, client, { key: guarded.key });
     const refusal = refusalOfKeyChange(guarded, listed, remediesOfGuard);
     if (refusal !== undefined) return refusal.map((line) => printable(line)).join('\n');
+    // Members confirm the removal of any key. One that sends a message has not listed all its keys.
+    const isUnknown =
+      listed.responses > 0 && listed.messages.size === 0 && !listed.keys.has(guarded.key);
+    if (guarded.operation === 'remove' && isUnknown)
+      context.err('No member has listed this key. To see their keys, run: folkmoot keys -list\n');
   }
   return await ask(client, context);
 }

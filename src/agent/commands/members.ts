@@ -67,6 +67,8 @@ function memberFilter(context: CommandContext, flags: MembersFlags): MemberFilte
   const { name = '', status = '', role = '' } = flags;
   const tags = tagFilters([...(flags.tag ?? []), ...(role === '' ? [] : [`role=${role}`])]);
   if (role !== '') context.err("Deprecation warning: 'Role' has been replaced with 'Tags'\n");
+  if (role !== '' && flags.tag?.some((pair) => pair.startsWith('role=')) === true)
+    context.err('-role replaces -tag role, so only -role counts.\n');
   checkExpressions({ name, status });
   if (status !== '' && !matchesAny(status, statuses)) {
     const known = statuses.slice(0, -1).join(', ');

@@ -16,6 +16,7 @@ import {
 import { QueryJson, QueryText } from './query-view.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
+import { warnOfUnknownMembers } from './unknown-members.ts';
 import { untilOver, withAgent } from './with-agent.ts';
 import { relayFactorMax } from '../../model/messages/message-bounds.ts';
 
@@ -69,6 +70,7 @@ export const querySubcommand: SubcommandSpec<QueryFlags> = {
     const View = flags.format === 'json' ? QueryJson : QueryText;
     const handling = { handlesInterrupt: true, failure: 'Error sending query' };
     return withAgent(context, handling, async (client) => {
+      await warnOfUnknownMembers(context, client, flags.node ?? []);
       using view = new View(context, { name, hasAcks: flags.ack });
       const dispatched = (): void => view.dispatched();
       const answer$ = client.query(name, payloadOf(context, payload), { ...options, dispatched });

@@ -1,6 +1,7 @@
 /** `folkmoot tags`: changes the tags of a running agent. */
 
 import { repeated, tagsOf } from './flags.ts';
+import { printable } from './printable.ts';
 import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { withAgent } from './with-agent.ts';
@@ -29,6 +30,9 @@ export const tagsSubcommand: SubcommandSpec<TagsFlags> = {
     }
     const pairs = tagsOf(set);
     return withAgent(context, { failure: 'Error setting tags' }, async (client) => {
+      const present = gone.length === 0 ? undefined : (await client.stats()).get('tags');
+      for (const key of gone.filter((each) => present?.has(each) === false))
+        context.err(`The agent has no tag '${printable(key)}' to delete.\n`);
       await client.updateTags(pairs, gone);
       context.out('Successfully updated agent tags\n');
       return 0;

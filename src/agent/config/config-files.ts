@@ -49,7 +49,7 @@ export async function readConfigFiles(
         const { config = {} } = before.find(({ where }) => where === file) ?? {};
         warn(
           Object.keys(config).length === 0
-            ? `${file} is empty, and is skipped.`
+            ? `${file} is empty, and is skipped. Restore its services or settings. If it has none, write {} into the file or remove it.`
             : `${file} is empty, so its previous settings stay. To drop them, write {} into the file or remove it.`,
         );
         sources.push({ where: file, config, isEmpty: true });

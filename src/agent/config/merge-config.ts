@@ -39,7 +39,7 @@ function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): Age
  * Whether a value means "not set". This is true for an empty string and for a negative protocol version. It is also
  * true for 0, as in Serf, except for a key of Folkmoot's whose range begins at 0.
  */
-function saysNothing(name: ConfigName, value: unknown): boolean {
+export function saysNothing(name: ConfigName, value: unknown): boolean {
   const { inSerf, range }: ConfigKey = configKeys[name];
   const isZeroValid = inSerf !== true && range?.min === 0;
   if (value === '' || (value === 0 && !isZeroValid)) return true;

@@ -134,6 +134,13 @@ async function addressOf({
       `'${text}' is a go-sockaddr template, which only Consul expands. ${remedy}`,
     );
   }
+  if (parseCidr(text) !== undefined) {
+    const remedy =
+      name === 'bind'
+        ? 'Give the subnet as advertise (-advertise), or the name of a network interface as interface (-iface).'
+        : 'Give one address of this machine, or 0.0.0.0 for all of them.';
+    throw configError(where, `'${text}' is a subnet, not an address. ${remedy}`);
+  }
   const parts = parseHostPort(text);
   if (parts === undefined || (parts.host === '' && defaults.ip === '')) {
     throw configError(

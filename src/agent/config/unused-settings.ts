@@ -2,11 +2,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
+import { replacedValues } from '../repeated-flags.ts';
+import type { FlagSetting } from '../repeated-flags.ts';
 import type { AgentConfig } from './agent-config.ts';
 import type { ConfigKey } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { ConfigSource, MergedConfig } from './config-source.ts';
+import { saysNothing } from './merge-config.ts';
 
 const names = Object.keys(configKeys) as readonly ConfigName[]; // `Object.keys` loses the type of the keys.
 
@@ -30,6 +33,19 @@ export function overruledSettings(
       return isOfEarlier ? [`${start} is ignored. It cannot undo ${origin(name)}.`] : [];
     }),
   );
+}
+
+export function repeatedFlags(flags: readonly ConfigSource[]): readonly string[] {
+  const settings = flags.flatMap(({ where, config }) =>
+    names.flatMap((name): FlagSetting[] => {
+      const value = config[name];
+      if (value instanceof Map) return [...value].map(([key, text]) => [`${where} ${key}`, text]);
+      // The items of a list add up.
+      if (value === undefined || Array.isArray(value) || saysNothing(name, value)) return [];
+      return [[where, value]];
+    }),
+  );
+  return replacedValues(settings);
 }
 
 /** The keys that have an effect only together with one of some other keys, by the beginning of their names. */

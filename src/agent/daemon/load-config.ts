@@ -1,5 +1,7 @@
 /** Loads the configuration from files, environment and command line, at the start and at each reload. */
 
+import { isLoopback } from '../../model/addresses/address.ts';
+import { parseHostPort } from '../../model/addresses/host-port.ts';
 import type { AgentHost } from '../agent-host.ts';
 import type { AgentConfig } from '../config/agent-config.ts';
 import {
@@ -18,6 +20,7 @@ import {
   changedSecrets,
   incompleteSettings,
   overruledSettings,
+  repeatedFlags,
   settingsForRestart,
 } from '../config/unused-settings.ts';
 
@@ -59,10 +62,11 @@ export class ConfigLoader {
     const resolved = await resolveConfig(merged, { hostName, network });
     warnings.push(
       ...(this.#atStart === undefined
-        ? missingKey(files, merged.config)
+        ? missingKey(files, merged.config, resolved)
         : settingsForRestart(this.#atStart, merged.config)),
       ...(await overlookedFiles(paths)),
       ...overruledSettings(files, merged),
+      ...repeatedFlags(flags),
       ...incompleteSettings(merged),
       ...unknownVariables(environment),
       ...wrappedVariables(environment),
@@ -74,10 +78,16 @@ export class ConfigLoader {
   }
 }
 
-function missingKey(files: readonly ConfigSource[], config: AgentConfig): readonly string[] {
+function missingKey(
+  files: readonly ConfigSource[],
+  config: AgentConfig,
+  { node }: ResolvedAgent,
+): readonly string[] {
+  // An empty file may have held anything. The guess that it was a key matters only if other machines can join.
+  const isExposed = !isLoopback(parseHostPort(node.bind ?? '')?.host ?? '');
   // A template with an unset variable leaves an empty key.
   const empty = files
-    .filter((file) => file.isEmpty === true || file.config.encryptKey === '')
+    .filter((file) => (isExposed && file.isEmpty === true) || file.config.encryptKey === '')
     .map(({ where }) => where);
   if (empty.length === 0 || (config.encryptKey ?? config.keyringFile) !== undefined) return [];
   return [

@@ -97,18 +97,14 @@ export class FolkmootAgent implements Observer, AsyncDisposable {
   start(): void {
     const { flags = [], environment = {}, prefix = [], logLevel = 'debug' } = this.#options;
     const { script = ownScript } = this.#options;
-    const args = [
-      script,
-      'agent',
-      `-config-file=${this.#configFile}`,
+    const defaults = [
       `-node=${this.name}`,
       `-bind=${this.address}`,
       `-rpc-addr=${this.rpcAddress}`,
       '-profile=lan',
       ...(logLevel === 'debug' ? ['-log-level=debug'] : []),
-      // The last of a flag counts.
-      ...flags,
-    ];
+    ].filter((text) => !flags.some((flag) => flag.split('=')[0] === text.split('=')[0]));
+    const args = [script, 'agent', `-config-file=${this.#configFile}`, ...defaults, ...flags];
     this.#child = new Child({ command: process.execPath, args, env: environment, prefix });
   }
 

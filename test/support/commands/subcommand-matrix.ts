@@ -142,7 +142,12 @@ async function startFolkmootSide(crew: Crew): Promise<Side<FolkmootAgent>> {
   return [a, b, await start('c', [join], plain)];
 }
 
-function inWords(who: string, outcome: SubcommandOutcome, side: Side): Said {
+/** Only Folkmoot warns of an unknown member, tag or key. Both commands ask one agent, so the other may have removed it. */
+const unknownName =
+  /^(?:The agent knows no member|The agent has no tag|No member has listed) .*\n/gm;
+
+function inWords(who: string, whole: SubcommandOutcome, side: Side): Said {
+  const outcome = { ...whole, stderr: whole.stderr.replaceAll(unknownName, '') };
   let text = outcome.stdout + outcome.stderr;
   // Ports have five digits on both sides, so that columns are as wide.
   for (const { port, name } of side) text = text.replaceAll(String(port), name.repeat(5));

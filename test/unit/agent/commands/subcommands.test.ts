@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { Deferred } from '../../../../src/utils/deferred.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
+import { namedMember } from '../../ports/rpc/scripted-backend.ts';
 import type { Cli } from './cli.ts';
 import { openCli } from './cli.ts';
 
@@ -62,6 +63,7 @@ describe('event', () => {
 describe('force-leave', () => {
   // Go: TestForceLeaveCommandRun
   it('counts a failed member as left', async () => {
+    cli.backend.memberList = [namedMember('b', 'failed')];
     expect(await cli.run('force-leave b')).toEqual({ exitCode: 0, out: '', err: '' });
     expect(cli.backend.asked).toEqual(['force-leave b false']);
   });
@@ -294,7 +296,7 @@ describe('tags', () => {
     const out = 'Successfully updated agent tags\n';
     const line = 'tags -set a=b=c -set empty= -delete old';
     expect(await cli.run(line)).toEqual({ exitCode: 0, out, err: '' });
-    expect(cli.backend.asked).toEqual(['tags [["a","b=c"],["empty",""]] ["old"]']);
+    expect(cli.backend.asked).toEqual(['stats', 'tags [["a","b=c"],["empty",""]] ["old"]']);
   });
 
   it.each(['tags -set foo', 'tags -set =foo'])('are refused without a key: `%s`', async (line) => {

@@ -42,7 +42,9 @@ describe('configuration on the disk', () => {
       const warnings: string[] = [];
       const sources = await readConfigFiles([folder], (warning) => warnings.push(warning));
       expect(sources.map(({ config }) => config)).toEqual([{}, { nodeName: 'b' }]);
-      expect(warnings).toEqual([`${empty} is empty, and is skipped.`]);
+      expect(warnings).toEqual([
+        `${empty} is empty, and is skipped. Restore its services or settings. If it has none, write {} into the file or remove it.`,
+      ]);
     },
   );
 
