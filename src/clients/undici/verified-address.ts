@@ -16,7 +16,7 @@ export function verifyingAddress(pool: Pool.Options, request: InstanceOptions): 
   if (address === undefined || typeof pool.connect === 'function') return pool;
   const tls = pool.connect as ConnectionOptions | undefined;
   const connect = { ...pool.connect, ...tlsName(address, tls?.checkServerIdentity) };
-  return { ...pool, connect, factory: namelessClient } as Pool.Options;
+  return { ...pool, connect, factory: namelessClient };
 }
 
 /**
