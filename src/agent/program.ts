@@ -6,8 +6,8 @@ import { printableLines } from './commands/printable.ts';
 import { versionText } from './commands/version.ts';
 import type { ProgramHost } from './program-host.ts';
 
-/** The codes of a wrong argument and of an old Node.js. Their messages say all that the user needs. */
-const startErrors: ReadonlySet<string> = new Set(['ERR_OPTION', 'ERR_RUNTIME']);
+/** The messages of these errors say all that the user needs, so they are printed without a stack. */
+const startErrors: ReadonlySet<string> = new Set(['ERR_OPTION', 'ERR_RUNTIME', 'ERR_WORKER']);
 
 /** Runs the subcommand in `args` (`process.argv.slice(2)`). Resolves to the exit code, even after a usage error. */
 export async function runProgram(args: readonly string[], host: ProgramHost): Promise<number> {

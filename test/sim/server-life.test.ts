@@ -149,7 +149,10 @@ describe('a served server that closes before it has listened', () => {
       await registry.serve('web', createServer().listen(80), { handOver, drainGraceMs: 1_000 });
       await registry.serve('plain', createServer().listen(81));
       const result = await (registry.stop({ timeoutMs }) as Promise<FolkmootError | undefined>);
-      expect([result?.code, result?.details]).toEqual([code, code && { service: 'web' }]);
+      expect([result?.code, result?.details]).toEqual([
+        code,
+        code && { state: 'draining', service: 'web' },
+      ]);
     }),
   );
 

@@ -148,14 +148,14 @@ export const serviceDefaults: Readonly<Record<string, unknown>> = Object.fromEnt
 /** The options that `update` can change. */
 export const changeableOptions: readonly string[] = Object.keys(serviceOptions);
 
-const knownOptions: readonly string[] = ['service', 'id', ...changeableOptions];
+export const knownServiceOptions: readonly string[] = ['service', 'id', ...changeableOptions];
 
 /** @throws FolkmootError `ERR_OPTION`, `ERR_SERVICE_LIMIT`. */
 export function resolveService(input: ServiceInput, setting: ServiceSetting): ResolvedService {
   if (typeof input !== 'object' || input === null) {
     throw optionError('service', input, "Give what to register: { service: 'log', port: 8080 }.");
   }
-  refuseUnknown('', input, knownOptions);
+  refuseUnknown('', input, knownServiceOptions);
   const service = parseServiceName(input.service);
   return resolveRecord({ service, id: parseId(input.id ?? service, setting) }, input, setting);
 }

@@ -2,6 +2,7 @@
 
 import { FolkmootError } from '../../model/error.ts';
 import { isObject } from '../../utils/is-object.ts';
+import { refuseUnknown } from '../../options/known-options.ts';
 import { optionError } from '../../options/option-error.ts';
 import {
   callback,
@@ -14,6 +15,7 @@ import {
 import type { OptionTable } from '../../options/option-table.ts';
 import { parseBoolean } from '../../options/parse-option.ts';
 import type { CheckOptions } from '../options/check-input.ts';
+import { knownServiceOptions } from '../options/service-options.ts';
 import type { ServiceInput } from '../options/service-options.ts';
 import type { HealthFunction } from './health.ts';
 
@@ -97,7 +99,7 @@ const serverOptions = {
 /**
  * Validates the options as soon as `serve` is called, so that the caller gets any error. The registration can happen
  * after `serve` has returned. An error at that point can only be logged.
- * `judge` must throw if the registry would refuse the service.
+ * `judge` must throw if the registry would refuse the service. `otherOptions` are those that the caller reads itself.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */
@@ -105,7 +107,13 @@ export function judgeServeOptions(
   options: ServeOptions,
   hasOwnCheck: boolean,
   judge: () => void,
+  otherOptions: readonly string[] = [],
 ): void {
+  refuseUnknown('', options, [
+    ...otherOptions,
+    ...knownServiceOptions,
+    ...Object.keys(serverOptions),
+  ]);
   readOptions(serverOptions, options);
   const { check } = options;
   if (isObject(check) && 'http' in check) {

@@ -1,9 +1,15 @@
 /** An error that lists the options of a call lists all of them. */
 
+import { createServer } from 'node:http';
 import { expect, it } from 'vitest';
 
 import { createRegistry } from '../../../src/registry/index.ts';
-import type { Registry, ServiceOptions, WaitForOptions } from '../../../src/registry/index.ts';
+import type {
+  Registry,
+  ServeOptions,
+  ServiceOptions,
+  WaitForOptions,
+} from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 
 /** The compiler demands each option of the type. */
@@ -47,6 +53,20 @@ it.each<[string, Call, string[]]>([
     'register',
     (registry, options) => registry.register('web', options),
     namesOf<ServiceOptions>(service),
+  ],
+  [
+    'serve',
+    (registry, options) => registry.serve('web', createServer(), options),
+    namesOf<ServeOptions>({
+      ...service,
+      healthPath: 0,
+      health: 0,
+      check: 0,
+      eventLoopCheck: 0,
+      drainGraceMs: 0,
+      handOver: 0,
+      deadlines: 0,
+    }),
   ],
 ])('%s lists all its options', async (_, call, names) => {
   expect(await listedBy(call, { unheardOfOption: 1 })).toEqual(expect.arrayContaining(names));
