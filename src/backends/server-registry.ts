@@ -91,7 +91,7 @@ export async function openServerRegistry(
     clock,
     view,
     source: serverSource({ product: backend.product, view, ask, self: name }),
-    host: { log },
+    host: { log, nodeAddress },
     // Only Consul lists the instances of a failed node. Its agents gossip on port 8301 by default.
     gossipAddressOf:
       backend.product === 'Consul' ? ({ address }) => ({ ip: address, port: 8301 }) : undefined,
