@@ -28,7 +28,8 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * program or framework handles SIGTERM itself. The host finishes and exits as it does without Folkmoot, and can use the
  * node until then. After a crash, the members still see a failure. Returns a function that undoes the call.
  *
- * A service drains when you close its server.
+ * A service drains when you close its server. If its `handOver` has failed, or is still running at the exit, the exit
+ * code 0 becomes 1.
  *
  * @throws FolkmootError `ERR_OPTION` for a node with `sharedSocket` or the `inline` runtime.
  * @example
@@ -47,11 +48,33 @@ export function leaveOnExit(node: FolkmootNode): DisposableFunction {
     throw optionError('node', node.name, remedy);
   }
   const watch = ((process as { [watchKey]?: ExitWatch })[watchKey] ??= new ExitWatch());
-  const guest: Guest = { unref: () => node.unref(), leave: () => leaveSync(leaveMsMax) };
-  const undo = (): void => watch.delete(guest);
+  const report = (): void => reportHandOvers(node);
+  const guest: Guest = {
+    unref: () => node.unref(),
+    leave: () => {
+      leaveSync(leaveMsMax);
+      report();
+    },
+  };
   watch.add(guest);
-  onClose.add(guest, undo);
-  return disposableFunction(undo);
+  onClose.add(guest, () => {
+    // The host may stop the node itself, and ignore the result.
+    if (watch.has(guest) && internalsOf(node).failedHandOvers?.size) process.on('exit', report);
+    watch.delete(guest);
+  });
+  return disposableFunction(() => {
+    watch.delete(guest);
+    process.off('exit', report);
+  });
+}
+
+/** A process that takes the only copy of some data with it must not end as a success. */
+function reportHandOvers(node: FolkmootNode): void {
+  if (Number(process.exitCode ?? 0) !== 0) return;
+  for (const failure of internalsOf(node).failedHandOvers?.values() ?? []) {
+    console.error(failure);
+    process.exitCode = 1;
+  }
 }
 
 class ExitWatch {
@@ -62,6 +85,10 @@ class ExitWatch {
 
   constructor() {
     Object.assign(this.#onSignal, { [ownMark]: true });
+  }
+
+  has(guest: Guest): boolean {
+    return this.#guests.has(guest);
   }
 
   add(guest: Guest): void {
