@@ -7,7 +7,10 @@ export function parseInteger(option: string, value: unknown, range: Range): numb
   const { min, max = Infinity } = range;
   const isInteger = typeof value === 'number' && Number.isSafeInteger(value);
   if (isInteger && value >= min && value <= max) return value;
-  throw optionError(option, value, `Give a whole number ${rangeText(range)}.`, range);
+  // A variable of the environment is always a string.
+  const isQuoted = typeof value === 'string' && /^-?\d+$/.test(value);
+  const remedy = isQuoted ? ' Write it without quotes, or convert it with Number().' : '';
+  throw optionError(option, value, `Give a whole number ${rangeText(range)}.${remedy}`, range);
 }
 
 export function parseBoolean(option: string, value: unknown): boolean {

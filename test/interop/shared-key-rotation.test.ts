@@ -50,6 +50,14 @@ describeWithPeers('a shared node beside a Go agent and the last release', (peer)
 
     await b.keys.install(third);
     await b.keys.use(third, configured);
+    // The process that takes over was started with neither of the two keys.
+    await a.stop();
+    await waitFor(() =>
+      b.keys.list().then(
+        ({ responses }) => responses === 3,
+        () => false,
+      ),
+    );
     await expect(b.keys.remove(second)).rejects.toThrow(/have this key again.*: shared\./);
     const c = await worker(third);
     await waitFor(() => warnings.some(({ text }) => String(text).includes('a spare key')));
