@@ -42,7 +42,7 @@ export interface CheckHostOptions {
   /** Asks the main thread to run a user's check function. The result arrives at {@link CheckHost.answered}. */
   readonly runCheck: (run: CheckRun) => void;
   readonly runProbe: RunProbe;
-  readonly lacksPreloads: boolean;
+  readonly isInThread: boolean;
   readonly now: () => number;
   readonly monotonicNs: () => bigint;
   readonly random: Random;
@@ -157,14 +157,14 @@ export class CheckHost {
   }
 
   #runner(id: string, { name, probe, timeoutMs }: CheckSpec): Runner {
-    const { runProbe, lacksPreloads } = this.#options;
+    const { runProbe, isInThread } = this.#options;
     if (isFrom(probe, 'process')) {
       const limits = { slots: this.#scriptSlots, descriptors: this.#pipes };
       return { run: (signal, aborted) => runProbe(probe, signal, undefined, aborted), ...limits };
     }
     if (isFrom(probe, 'network')) {
       const here: Runner['run'] = (signal) => runProbe(probe, signal, this.#closer);
-      // A preload may have given the main thread a certificate or a resolver that this thread lacks.
+      // A preload or the program may have given the main thread a certificate or a resolver that this thread lacks.
       const hereOrOnMain: Runner['run'] = async (signal) => {
         const outcome = await runProbe(probe, signal, this.#closer);
         if (outcome.isTargetUnknown !== true) return outcome;
@@ -173,7 +173,7 @@ export class CheckHost {
           signal,
         );
       };
-      const run = lacksPreloads ? hereOrOnMain : here;
+      const run = isInThread ? hereOrOnMain : here;
       return { run, slots: this.#slots, descriptors: this.#sockets };
     }
     if (isFrom(probe, 'main')) {

@@ -57,8 +57,8 @@ export interface RegistrarOptions {
   note(note: Note): void;
   /** Returns the time in milliseconds since the Unix epoch. This clock never goes backwards. */
   now(): number;
-  /** Whether the preloads of the process were kept out of this thread. */
-  readonly lacksPreloads?: boolean;
+  /** Whether this is a worker thread, which has its own certificates and resolver. */
+  readonly isInThread?: boolean;
   /** This option and the following ones are for tests. */
   readonly random?: Random;
   readonly clock?: TimerFunctions;
@@ -91,7 +91,7 @@ export class Registrar {
     this.#host = new CheckHost({
       runCheck: (run) => options.runCheck(run),
       runProbe: options.runProbe ?? runProbe,
-      lacksPreloads: options.lacksPreloads === true,
+      isInThread: options.isInThread === true,
       now: () => options.now(),
       monotonicNs: options.monotonicNs ?? (() => process.hrtime.bigint()),
       random: options.random ?? Math.random,

@@ -15,7 +15,6 @@ import { ThreadCodec } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
-import { restoreNodeOptions } from './thread-flags.ts';
 import { UdpTcpTransport } from './network/udp-tcp-transport.ts';
 
 /** The arguments of {@link start}. */
@@ -40,7 +39,6 @@ export async function startSession(
   { options, port, receipts }: StartTask,
   parts: Pick<SessionDependencies, 'createEngine'>,
 ): Promise<StartResult> {
-  restoreNodeOptions();
   const codec = new ThreadCodec();
   let session: EngineSession | undefined;
   try {

@@ -4,6 +4,8 @@
  * registrar is loaded on first use, because a node without services does not need it.
  */
 
+import { isMainThread } from 'node:worker_threads';
+
 import { inNextTurn } from '../system/tasks/next-turn.ts';
 import type {
   CheckRunResult,
@@ -17,7 +19,6 @@ import { errorMessage } from '../utils/error-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './channel/registry-outbox.ts';
-import { lacksPreloads } from './thread-flags.ts';
 import { within } from '../system/time/within.ts';
 
 export interface RegistrarHostOptions {
@@ -145,7 +146,7 @@ export class RegistrarHost {
 
 async function createRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {
   const { Registrar: Loaded } = await import('../checks/registrar.ts');
-  return new Loaded({ ...options, lacksPreloads: lacksPreloads() });
+  return new Loaded({ ...options, isInThread: !isMainThread });
 }
 
 function closedResult(): { readonly ok: false; readonly error: ErrorRecord } {
