@@ -14,6 +14,15 @@ export type RegistrarRequest =
    * check keeps its old status until it has its first result.
    */
   | { readonly kind: 'register'; readonly registration: RegistrationSpec }
+  /**
+   * Registers and deregisters several instances, all or none. The registrar of 0.16.0 does not know this request, so only
+   * what never shares its node may rely on it, such as the agent.
+   */
+  | {
+      readonly kind: 'change-together';
+      readonly registrations: readonly RegistrationSpec[];
+      readonly removed: readonly string[];
+    }
   /** With `awaitSpread`, the reply is sent only after the change has been gossiped to other nodes. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)

@@ -27,7 +27,6 @@ import type { CheckContext } from './check-host.ts';
 import type { CheckSpec, RegistrationSpec } from './check-spec.ts';
 import { PendingResults } from './pending-results.ts';
 import { hostClock } from './host-clock.ts';
-import { InOrder } from './in-order.ts';
 import { runProbe } from './probe.ts';
 import type { RunProbe } from './probe.ts';
 import { Registered } from './registered.ts';
@@ -69,6 +68,12 @@ export interface RegistrarOptions {
 
 type RequestOf<Kind extends RegistrarRequest['kind']> = Extract<RegistrarRequest, { kind: Kind }>;
 
+interface Replacement {
+  readonly id: string;
+  readonly before: Registered | undefined;
+  readonly now: Registered | undefined;
+}
+
 const done: RegistrarReply = { ok: true, outputs: [] };
 
 export class Registrar {
@@ -78,7 +83,6 @@ export class Registrar {
   readonly #registered = new Map<string, Registered>();
   /** Registrations that are being replaced. Each stays here while its replacement is written to the catalogue. */
   readonly #replaced = new Set<Registered>();
-  readonly #order = new InOrder();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
   #nodeHealth: CheckStatus = 'passing';
   /** Promises for stopped checks whose last run has not ended yet. For example, a script is still being killed. */
@@ -104,27 +108,26 @@ export class Registrar {
       },
     });
     this.#results = new PendingResults(clock, async (id) => {
-      const registered = this.#registered.get(id);
-      if (registered !== undefined) this.#publish(registered);
-      await registered?.announced;
+      this.#publish(id);
+      await this.#registered.get(id)?.announced;
     });
   }
 
-  /** Handles a request. Requests for the same id are handled in order. Never rejects. */
+  /** Handles a request. It takes effect at once, because the main thread has put the calls in order. Never rejects. */
   async request(request: RegistrarRequest): Promise<RegistrarReply> {
     if (this.#isClosed) return closed;
     switch (request.kind) {
       case 'register':
-        return this.#inOrder(request.registration.record.id, () => this.#register(request));
+        return this.#change([request.registration], []);
+      case 'change-together':
+        return this.#change(request.registrations, request.removed);
       case 'deregister':
-        return this.#inOrder(request.id, () => this.#deregister(request));
+        return this.#deregister(request);
       case 'set-mode':
-        return this.#inOrder(request.id, () => this.#setMode(request));
+        return this.#setMode(request);
       case 'set-needed':
-        return this.#inOrder(request.id, async () => {
-          this.#registered.get(request.id)?.setNeeded(request.isNeeded);
-          return done;
-        });
+        this.#registered.get(request.id)?.setNeeded(request.isNeeded);
+        return done;
       case 'report':
         return this.#report(request);
       case 'outputs':
@@ -168,26 +171,52 @@ export class Registrar {
     await Promise.all(this.#ending);
   }
 
-  async #register({ registration }: RequestOf<'register'>): Promise<RegistrarReply> {
-    const { id } = registration.record;
-    const before = this.#registered.get(id);
-    const now = this.#prepare(registration, before);
-    // Unchanged checks keep running. From here on, they send their results to the new registration.
-    this.#registered.set(id, now);
-    if (before !== undefined) this.#replaced.add(before);
-    const result = await this.#announce(now, false);
-    if (before !== undefined) this.#replaced.delete(before);
+  /** Publishes all of the changes in one write to the catalogue. If that is refused, undoes all of them. */
+  async #change(
+    registrations: readonly RegistrationSpec[],
+    removed: readonly string[],
+  ): Promise<RegistrarReply> {
+    const changes = [
+      ...registrations.map((spec) => this.#replace(spec.record.id, spec)),
+      ...removed.map((id) => this.#replace(id, undefined)),
+    ];
+    if (changes.length === 0) return done;
+    const concernsNode = changes.some(({ before, now }) => (now ?? before)?.isOfNode);
+    const fresh = changes.flatMap(({ now }) => now ?? []);
+    // The other services go first, so that they are up to date when the caller gets its reply.
+    if (concernsNode) this.#followNodeHealth(fresh);
+    const result = await this.#announce(fresh, removed, false);
+    for (const { before } of changes) if (before !== undefined) this.#replaced.delete(before);
     if (this.#isClosed) return closed;
-    if (!result.ok) {
-      this.#end(now, before);
-      this.#restore(id, before);
-      if (now.isOfNode) this.#followNodeHealth();
-      return result;
+    for (const { id, before, now } of changes) {
+      // The instance may have expired meanwhile.
+      const isCurrent = this.#registered.get(id) === now;
+      const [kept, dropped] = result.ok ? [now, before] : [before, now];
+      if (dropped !== undefined) this.#end(dropped, isCurrent ? kept : undefined);
+      if (!isCurrent && kept !== undefined) this.#end(kept);
+      if (isCurrent && result.ok) now?.start();
+      if (isCurrent && !result.ok) this.#set(id, before);
     }
-    if (before !== undefined) this.#end(before, now);
-    now.setNeeded(registration.isNeeded === true);
-    now.start();
-    return done;
+    if (result.ok) return done;
+    if (concernsNode) this.#followNodeHealth();
+    // Publish the old records again, because their checks may have changed status during the failed replacement.
+    for (const { id } of changes) this.#publish(id);
+    return result;
+  }
+
+  #replace(id: string, spec: RegistrationSpec | undefined): Replacement {
+    const before = this.#registered.get(id);
+    const now = spec && this.#prepare(spec, before);
+    // Unchanged checks keep running. From here on, they send their results to the new registration.
+    this.#set(id, now);
+    now?.setNeeded(spec?.isNeeded === true);
+    if (before !== undefined) this.#replaced.add(before);
+    return { id, before, now };
+  }
+
+  #set(id: string, registered: Registered | undefined): void {
+    if (registered === undefined) this.#registered.delete(id);
+    else this.#registered.set(id, registered);
   }
 
   /**
@@ -225,26 +254,19 @@ export class Registrar {
         this.#options.note(verdictNote({ service, id, check }, outcome));
       },
       expired: (check, criticalForMs) => {
-        void this.#inOrder(id, () => this.#expire({ id, check, criticalForMs })); // The promise never rejects.
+        void this.#expire({ id, check, criticalForMs }); // The promise never rejects.
       },
     });
   }
 
-  #restore(id: string, before: Registered | undefined): void {
-    if (before === undefined) {
-      this.#registered.delete(id);
-      return;
-    }
-    this.#registered.set(id, before);
-    // Publish the old record again, because its checks may have changed status during the failed replacement.
-    this.#publish(before);
-  }
-
   /** Publishes the instance's record in the background, without waiting for the result. */
-  #publish(registered: Registered): void {
-    void this.#announce(registered, false).then((result) => {
+  #publish(id: string): void {
+    const registered = this.#registered.get(id);
+    if (registered === undefined) return;
+    if (registered.isOfNode) this.#followNodeHealth();
+    void this.#announce([registered], [], false).then((result) => {
       if (result.ok || this.#isClosed) return;
-      const fields = { id: registered.id, code: result.error.code, reason: result.error.message };
+      const fields = { id, code: result.error.code, reason: result.error.message };
       this.#options.note({ level: 'warn', text: 'a verdict could not be announced', fields });
     });
   }
@@ -265,11 +287,11 @@ export class Registrar {
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
     const undo = registered.setMode(state);
-    const result = await this.#announce(registered, awaitSpread);
+    const result = await this.#announce([registered], [], awaitSpread);
     if (result.ok) return done;
     undo();
     // A backend repeats its latest write, so the refused mode would otherwise take effect later.
-    if (result.error.code === 'ERR_BACKEND') this.#publish(registered);
+    if (result.error.code === 'ERR_BACKEND') this.#publish(id);
     return result;
   }
 
@@ -295,7 +317,7 @@ export class Registrar {
 
   async #expire(expiry: Expiry): Promise<RegistrarReply> {
     const { id, check } = expiry;
-    // The instance may have been replaced or deregistered while this request was queued.
+    // The instance may have been replaced or deregistered, and its old checks stop only afterwards.
     if (this.#registered.get(id)?.check(check)?.isExpired !== true) return done;
     this.#options.expired(expiry);
     const text = 'a service is deregistered: it was critical for too long';
@@ -303,42 +325,45 @@ export class Registrar {
     return this.#deregister({ kind: 'deregister', id, awaitSpread: false });
   }
 
-  #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
-    const { id, isOfNode, record, recordBytesMax } = registered;
-    // A change to the node's own checks affects every service record. Republish the services first, so that they are up
-    // to date when the caller gets its reply.
-    if (isOfNode) this.#followNodeHealth();
-    const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
-    const shown = nodeHealth === 'passing' ? record : { ...record, nodeHealth };
-    registered.remember(shown, this.#options.now());
-    let body: Bytes;
-    try {
-      body = encodeServiceRecord(shown, recordBytesMax);
-    } catch (error) {
-      const text = `${id} cannot be encoded: ${String(error)}; check its name, address and sizes`;
-      return Promise.resolve(failure('ERR_OPTION', text, { option: 'service', value: id }));
+  /** The removals come last, so that a reader that has only a part of the write still finds every service. */
+  #announce(
+    instances: readonly Registered[],
+    removed: readonly string[],
+    awaitSpread: boolean,
+  ): Promise<CommandResult> {
+    const services: { id: string; body: Bytes | null }[] = [];
+    for (const registered of instances) {
+      const { id, isOfNode, record, recordBytesMax } = registered;
+      const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
+      const shown = nodeHealth === 'passing' ? record : { ...record, nodeHealth };
+      registered.remember(shown, this.#options.now());
+      try {
+        services.push({ id, body: encodeServiceRecord(shown, recordBytesMax) });
+      } catch (error) {
+        const text = `${id} cannot be encoded: ${String(error)}; check its name, address and sizes`;
+        return Promise.resolve(failure('ERR_OPTION', text, { option: 'service', value: id }));
+      }
     }
-    const answer = this.#options.put([{ id, body }], awaitSpread);
-    registered.announced = answer;
+    for (const id of removed) services.push({ id, body: null });
+    const answer = this.#options.put(services, awaitSpread);
+    for (const registered of instances) registered.announced = answer;
     return answer;
   }
 
-  /** Publishes all services again if the status of the node's own checks has changed. */
-  #followNodeHealth(): void {
-    const all = [...this.#registered.values()];
-    const health = serviceStatus(all.flatMap((one) => (one.isOfNode ? one.record.checks : [])));
+  /** Publishes the services again if the status of the node's own checks has changed. The caller publishes `except`. */
+  #followNodeHealth(except: readonly Registered[] = []): void {
+    const all = new Set(this.#registered.values());
+    const ofNode = all.values().flatMap((one) => (one.isOfNode ? one.record.checks : []));
+    const health = serviceStatus([...ofNode]);
     if (health === this.#nodeHealth) return;
     this.#nodeHealth = health;
-    for (const registered of all) if (!registered.isOfNode) this.#publish(registered);
+    for (const { id, isOfNode } of all.difference(new Set(except)))
+      if (!isOfNode) this.#publish(id);
   }
 
   #end(registered: Registered, other?: Registered): void {
     const ending = registered.stop(other).finally(() => this.#ending.delete(ending));
     this.#ending.add(ending);
-  }
-
-  #inOrder(id: string, step: () => Promise<RegistrarReply>): Promise<RegistrarReply> {
-    return this.#order.run(id, async () => (this.#isClosed ? closed : step()));
   }
 }
 

@@ -226,7 +226,8 @@ describe('what is saved', () => {
     await cluster.run(20_000);
     cluster.restart('a');
     await cluster.run(5_000);
-    await on(({ own }) => Promise.all(saved.map((one) => own.resume(one))));
+    const wanted = saved.map((one) => Object.assign({ isRestored: true }, one));
+    await on(({ own }) => own.apply(() => ({ wanted, removed: [], refused: new Map() })));
     const statuses = () => seen('web')?.checks.map(({ status }) => status);
     expect(statuses()).toEqual(['warning', 'critical']);
     expect(seen('web')).toMatchObject({ mode: 'maintenance', nodeMaintenanceReason: 'new kernel' });

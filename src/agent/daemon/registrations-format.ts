@@ -121,11 +121,13 @@ function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is
 function isStoredService(value: unknown): value is StoredService {
   if (!isObject(value) || !isObject(value['input'])) return false;
   const { id, checks = [] } = value['input'];
-  const { added, maintenance = '', reports, statuses = [] } = value;
+  const { added, maintenance = '', reports, statuses = [], chosenIds = [] } = value;
   return (
     isText(id) &&
     isListOf(checks, isObject) &&
     isListOf(added, isText) &&
+    isListOf(chosenIds, isObject) &&
+    chosenIds.every((chosen) => isText(chosen['name']) && isText(chosen['id'])) &&
     typeof maintenance === 'string' &&
     isListOf(statuses, isStatus) &&
     isListOf(reports, isStatus) &&

@@ -6,12 +6,13 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../utils/error-message.ts';
+import { nodeRecordId } from '../../model/services/service.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { withoutConsulTags } from '../../node/options/consul-option.ts';
 import { processNow } from '../../system/time/process-now.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
+import type { ChangedIds } from './agent-services.ts';
 import type { Agent } from './agent.ts';
-import type { ChangedIds } from './declared-services.ts';
 import type { LoadedConfig } from './load-config.ts';
 import { applyTokens, checkKeyringFile, unappliedSecrets } from './reload-secrets.ts';
 import { withoutRegistry } from './tags-file.ts';
@@ -76,7 +77,7 @@ async function reservice(
 ): Promise<void> {
   const wanted = registry ?? { services: [], nodeChecks: [] };
   if (services !== undefined) {
-    const text = changesText(await services.declared.follow(wanted));
+    const text = changesText(await services.reload(wanted));
     if (text !== '') log.logger.info({ component: 'agent' }, `services: ${text}`);
   } else if (wanted.services.length + wanted.nodeChecks.length > 0) {
     complain('Services were added, but this agent runs without a registry. Restart it.');
@@ -87,6 +88,9 @@ function changesText(changes: ChangedIds): string {
   const parts = Object.entries<readonly string[]>({ ...changes });
   return parts
     .filter(([, ids]) => ids.length > 0)
-    .map(([what, ids]) => `${what} ${ids.join(' ')}`)
+    .map(
+      ([what, ids]) =>
+        `${what} ${ids.map((id) => (id === nodeRecordId ? '(node checks)' : id)).join(' ')}`,
+    )
     .join(', ');
 }

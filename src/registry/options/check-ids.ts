@@ -5,7 +5,9 @@ import { optionError } from '../../options/option-error.ts';
 import type { CheckInput } from './check-input.ts';
 import type { ResolvedService } from './service-options.ts';
 
-export function checkIdOf({ name, id = name }: Pick<CheckSpec, 'name' | 'id'>): string {
+type Identity = Pick<CheckSpec, 'name' | 'id'>;
+
+export function checkIdOf({ name, id = name }: Identity): string {
   return id;
 }
 
@@ -20,16 +22,31 @@ export class CheckIds {
   }
 
   /** Reserves the ids of these checks for a service, and releases the ids that the service held before. */
-  hold(serviceId: string, specs: readonly CheckSpec[]): void {
-    for (const id of this.#byService.get(serviceId) ?? []) this.#owners.delete(id);
+  hold(serviceId: string, specs: readonly Identity[]): void {
+    for (const id of this.#byService.get(serviceId) ?? []) {
+      // Services that change together can exchange ids.
+      if (this.#owners.get(id) === serviceId) this.#owners.delete(id);
+    }
     const ids = specs.map(checkIdOf);
     for (const id of ids) this.#owners.set(id, serviceId);
     if (ids.length === 0) this.#byService.delete(serviceId);
     else this.#byService.set(serviceId, ids);
   }
 
+  /** Assigns an id to each check of a service, as {@link choose} does. */
+  identified(
+    resolved: ResolvedService,
+    inputs: readonly CheckInput[],
+    before: readonly Identity[],
+  ): ResolvedService {
+    const names = resolved.specs.map(({ name }) => name);
+    const ids = this.choose(resolved.record.id, names, inputs, before);
+    const specs = resolved.specs.map((spec, index) => ({ ...spec, id: ids[index] ?? spec.name }));
+    return { ...resolved, specs };
+  }
+
   /**
-   * Assigns an id to each check of a service. Each check gets the first of these candidates that is free:
+   * Returns an id for each check of a service. Each check gets the first of these candidates that is free:
    * - the id that the user gave
    * - the check's previous id, from `before`
    * - the name that the user gave
@@ -37,12 +54,12 @@ export class CheckIds {
    *
    * @throws FolkmootError `ERR_OPTION` if an id that the user gave belongs to another check.
    */
-  identified(
-    resolved: ResolvedService,
-    inputs: readonly CheckInput[],
-    before: readonly CheckSpec[],
-  ): ResolvedService {
-    const { id: serviceId } = resolved.record;
+  choose(
+    serviceId: string,
+    names: readonly string[],
+    inputs: readonly { readonly id?: string | undefined; readonly name?: string | undefined }[],
+    before: readonly Identity[],
+  ): readonly string[] {
     const taken = new Set<string>();
     const isFree = (id: string | undefined): id is string =>
       id !== undefined && !taken.has(id) && (this.#owners.get(id) ?? serviceId) === serviceId;
@@ -52,18 +69,17 @@ export class CheckIds {
       if (!isFree(id)) throw optionError(`checks[${index}].id`, id, remedy);
       taken.add(id);
     }
-    const specs = resolved.specs.map((spec, index) => {
+    return names.map((name, index) => {
       const given = inputs[index];
-      if (given?.id !== undefined) return { ...spec, id: given.id };
-      const earlier = before.find(({ name }) => name === spec.name)?.id;
+      if (given?.id !== undefined) return given.id;
+      const earlier = before.find((one) => one.name === name)?.id;
       const single = inputs.length === 1 ? `service:${serviceId}` : undefined;
-      let id = [earlier, given?.name, single].find(isFree) ?? `service:${serviceId}:${spec.name}`;
+      let id = [earlier, given?.name, single].find(isFree) ?? `service:${serviceId}:${name}`;
       for (let number = 2; !isFree(id); number += 1) {
-        id = `service:${serviceId}:${spec.name}:${number}`;
+        id = `service:${serviceId}:${name}:${number}`;
       }
       taken.add(id);
-      return { ...spec, id };
+      return id;
     });
-    return { ...resolved, specs };
   }
 }

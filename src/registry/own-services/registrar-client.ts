@@ -47,3 +47,9 @@ export function registrarClient({
     }
   };
 }
+
+/** A rejection handler for a call that has nothing left to do if an earlier call has deregistered the service. */
+export function ignoreDeregistered(error: unknown): undefined {
+  if (FolkmootError.is(error) && error.details['state'] === 'deregistered') return undefined;
+  throw error;
+}

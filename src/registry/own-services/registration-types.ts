@@ -1,14 +1,38 @@
-/** The types that a registration shares with the registry and the agent. */
+/** The desired state of a service of this node, and its parts. */
 
 import type { CheckStart } from '../../checks/check-spec.ts';
 import type { ServiceMode } from '../../model/services/service.ts';
-import type { NodeLogger } from '../../node/logger.ts';
-import type { ServiceInput, ServiceInstance, ServiceMeta } from '../api.ts';
-import type { CheckIds } from '../options/check-ids.ts';
+import type { ServiceInput, ServiceMeta } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { ResolvedService } from '../options/service-options.ts';
-import type { AskRegistrar } from './registrar-client.ts';
-import type { SavedService } from './saved-service.ts';
+import type { OwnMode } from './own-mode.ts';
+
+/** Who has created a service: the agent's files, a client of one of the ports, or the program. */
+export type Source =
+  { readonly kind: 'file'; readonly mode: ServiceMode } | { readonly kind: 'client' | 'program' };
+
+/** All that is to be true of one id. A change makes a new object. */
+export interface DesiredService {
+  readonly source: Source;
+  readonly input: ServiceInput;
+  /** The validated form of `input`, with the metadata of the attachment. */
+  readonly resolved: ResolvedService;
+  /** The names of the checks that clients have added. A reload keeps them. */
+  readonly added: readonly string[];
+  readonly mode: OwnMode;
+  readonly attachment?: Attachment | undefined;
+}
+
+/** A change of one service. */
+export interface Change<Registration> {
+  readonly registration: Registration;
+  /** `undefined` deregisters the service. */
+  readonly wanted: DesiredService | undefined;
+  /** The checks that start anew, even if their definition stays. */
+  readonly starts?: readonly CheckStart[];
+  /** Whether the mode and the statuses come from an earlier process. */
+  readonly isRestored?: boolean;
+}
 
 /** What the partitions of an instance add to its registration. */
 export interface Attachment {
@@ -16,36 +40,6 @@ export interface Attachment {
   readonly meta: ServiceMeta;
   /** Awaited by `drain`, after the drain has been broadcast. */
   handOver(signal: AbortSignal | undefined): Promise<void>;
-}
-
-/** What a registration needs from the registry. */
-export interface RegistrationSetting<Registration> {
-  readonly log: NodeLogger;
-  readonly ask: AskRegistrar;
-  /** Validates a service. Throws if it is invalid. */
-  resolve(input: ServiceInput): ResolvedService;
-  /** Returns the instance with this id, in the form that is published to all nodes. */
-  instance(id: string): ServiceInstance | undefined;
-  readonly checkIds: CheckIds;
-  readonly recordBytesMax?: number;
-  /** The default value for the service option `restartGraceMs`. */
-  readonly restartGraceMs: number | undefined;
-  /** Milliseconds since the Unix epoch. */
-  now(): number;
-  /** Returns the node's maintenance reason, or `undefined` if the node is not in maintenance. */
-  nodeMaintenance(): string | undefined;
-  /** Called and awaited when the saved state of a service changes. See `ChangeListener`. */
-  changed(isRenewal: boolean, isMinor?: boolean): Promise<void>;
-  /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
-  watchMain(): Promise<void>;
-  /** Called when the checks of the registration have changed. */
-  checksChanged(registration: Registration): void;
-  /** Called when the service is no longer registered. */
-  ended(registration: Registration): void;
-  /** Lists an expired registration again. Returns false if the registry is closed, or has another with this id. */
-  readmit(registration: Registration): boolean;
-  /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
-  pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
 /** A check as the user gave it, plus its assigned name. */
@@ -56,23 +50,3 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly id: string;
   readonly checks: readonly NamedCheck[];
 };
-
-/** Details about the checks of a new or edited registration. `starts` lists the initial states of the checks. */
-export interface CheckChanges {
-  readonly starts?: readonly CheckStart[];
-  /** The names of the checks that an API client is adding. The names are saved in `SavedService.added`. */
-  readonly added?: readonly string[];
-}
-
-/** The state that a new registration inherits, either from the registration it replaces or from an earlier process. */
-export interface ResumedState extends CheckChanges {
-  readonly state?: Omit<SavedService, 'input'> | undefined;
-}
-
-export interface Edit extends CheckChanges {
-  /** Computes the new options from the current options. It runs after all earlier queued calls have finished. */
-  input(this: void, before: NamedService): ServiceInput;
-  readonly mode?: ServiceMode | undefined;
-  /** Whether `input` is sure to leave the checks as they are. */
-  readonly keepsChecks?: boolean;
-}

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
-import type { CheckStatus } from '../../model/services/service.ts';
+import type { CheckStatus, ServiceMode } from '../../model/services/service.ts';
 import type { ServiceInput } from '../api.ts';
 
 export interface SavedService {
@@ -13,6 +13,8 @@ export interface SavedService {
   readonly added: readonly string[];
   /** The maintenance reason. It is present only while the service is in maintenance. */
   readonly maintenance?: string;
+  /** The service's mode in the agent's files. Only the services from those files have this field. */
+  readonly declaredMode?: ServiceMode | undefined;
   /** The last report of each TTL check. */
   readonly reports: readonly SavedReport[];
   /** The last status of each non-TTL check. After a restart, the check has this status until its first result. */
@@ -71,7 +73,8 @@ export function startsOf(
 ): readonly CheckStart[] {
   return specs.flatMap(({ name, probe }): CheckStart[] => {
     const isIts = ({ check }: SavedStatus): boolean => check === name;
-    if (probe.kind !== 'ttl') return statuses.filter(isIts).map(({ status }) => ({ name, status }));
+    if (probe.kind !== 'ttl' || !reports.some(isIts))
+      return statuses.filter(isIts).map(({ status }) => ({ name, status }));
     return reports.filter(isIts).map(({ status, output, at }) => {
       // The elapsed time `now - at` is negative if the system clock was set back. Treat that as 0.
       const ttlLeftMs = Math.max(0, probe.ttlMs - Math.max(0, now - at));

@@ -3,7 +3,6 @@
 import type { CheckSpec } from '../../checks/check-spec.ts';
 import { isObject } from '../../utils/is-object.ts';
 import type { ServiceChange, ServiceInput, ServiceMeta } from '../api.ts';
-import type { ResolvedService } from '../options/service-options.ts';
 import { checkIdOf } from '../options/check-ids.ts';
 import type { NamedCheck } from './registration-types.ts';
 
@@ -11,10 +10,6 @@ import type { NamedCheck } from './registration-types.ts';
 export function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
   if (added === undefined || !isObject(input.meta ?? {})) return input;
   return { ...input, meta: { ...input.meta, ...added } };
-}
-
-export function watchesMain({ specs }: ResolvedService): boolean {
-  return specs.some(({ probe }) => probe.kind === 'event-loop');
 }
 
 /** Removes fields that are `undefined`, so that they do not overwrite the current values. */

@@ -14,10 +14,10 @@ async function open(services: readonly ServiceInput[]) {
   onTestFinished(() => node.shutdown());
   const plan = { zone: '', services, nodeChecks: [] };
   const setting = { node, plan, file: undefined, log: silentLogger } as unknown as ServicesSetting;
-  const { registry, declared } = await AgentServices.open(setting);
+  const agent = await AgentServices.open(setting);
   const reload = (next: readonly ServiceInput[]) =>
-    declared.follow({ services: next, nodeChecks: [] });
-  return { registry, reload };
+    agent.reload({ services: next, nodeChecks: [] });
+  return { registry: agent.registry, reload };
 }
 
 it('a reload of many services reads the state of all only a few times', async () => {

@@ -139,23 +139,24 @@ describe('an update', () => {
 });
 
 describe('requests for one instance', () => {
-  it('are carried out one after the other, those for others are not held up', async () => {
-    const stage = new Stage();
-    const takes: (() => void)[] = [];
-    stage.answers = (id) =>
-      id === 'api-1'
-        ? new Promise((resolve) => takes.push(() => resolve(put)))
-        : Promise.resolve(put);
-    const registering = stage.register([]);
-    const leaving = stage.registrar.request({ kind: 'deregister', id: 'api-1', awaitSpread: true });
-    await stage.register([], { id: 'api-2' });
-    expect(stage.texts).toEqual(['api-1: serving', 'api-2: serving']);
-    takes.shift()?.();
-    await registering;
-    takes.shift()?.();
-    expect(codeOf(await leaving)).toBe('ok');
-    expect(stage.puts.at(-1)).toEqual({ text: 'api-1: gone', awaitSpread: true });
-  });
+  it.each([put, refused])(
+    'act at once, and the answer to an earlier one undoes nothing (ok: $ok)',
+    async (answer) => {
+      const stage = new Stage();
+      await stage.register([{ ...tcp, name: 'old' }]);
+      const late = Promise.withResolvers<typeof put>();
+      stage.answers = () => late.promise;
+      const registering = stage.register();
+      stage.answers = () => Promise.resolve(put);
+      await stage.registrar.request({ kind: 'deregister', id: 'api-1', awaitSpread: true });
+      const runs = stage.signals.length;
+      late.resolve(answer);
+      await registering;
+      await stage.clock.advance(60_000);
+      expect(stage.puts.at(-1)).toEqual({ text: 'api-1: gone', awaitSpread: true });
+      expect([stage.signals.length, stage.registrar.outputs('api-1')]).toEqual([runs, null]);
+    },
+  );
 });
 
 describe('a deregistration', () => {

@@ -244,6 +244,8 @@ export class FakeNode implements RegistryNode {
         this.#announce(changed);
         break;
       }
+      case 'change-together':
+        return refused('only an agent changes several services together');
       case 'set-needed':
       case 'report':
       case 'outputs':

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { storedServices, restorationOf } from '../../../../src/agent/daemon/stored-services.ts';
+import { planServices } from '../../../../src/agent/daemon/plan-services.ts';
+import { restorable, storedService } from '../../../../src/agent/daemon/stored-services.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
 import type { SavedService } from '../../../../src/registry/own-services/saved-service.ts';
 
@@ -19,58 +20,71 @@ const saved: SavedService = {
   statuses,
 };
 
-const declaring = (...services: ServiceInput[]) => ({ services, nodeChecks: [] });
-
-function restart(one: SavedService, before: ServiceInput[], after: ServiceInput[], rules = {}) {
-  const stored = storedServices([one], declaring(...before));
-  const declarations = declaring(...after);
-  return restorationOf(stored, { declarations, scriptChecks: false, hasRebooted: false, ...rules });
+/** Returns the services that the next start registers, and the scripts that it leaves out. */
+function restart(one: SavedService, [before]: ServiceInput[], after: ServiceInput[], rules = {}) {
+  const stored = storedService({ ...one, declaredMode: before && (before.mode ?? 'serving') });
+  const { scripts, ...present } = restorable([stored], {
+    scriptChecks: false,
+    hasRebooted: false,
+    ...rules,
+  });
+  const checkNames = ({ checks = [] }: ServiceInput) => checks.map(({ name = '' }) => name);
+  const { wanted } = planServices(
+    { services: after, nodeChecks: [] },
+    { ...present, areStored: true, checkNames },
+  );
+  return { services: wanted.filter(({ input }) => input.service !== ''), scripts };
 }
 
-it('a configured service is stored as the same object until it or its configuration changes', () => {
-  const store = (one: SavedService, input: ServiceInput) =>
-    storedServices([one], declaring(input))[0];
-  expect(store(saved, web)).toBe(store(saved, web));
-  expect(store({ ...saved, maintenance: 'other' }, web)?.maintenance).toBe('other');
-  expect(store(saved, { ...web, mode: 'maintenance' })?.declaredMode).toBe('maintenance');
+it('a service is stored as the same object until it or the ids of its checks change', () => {
+  const ids = [{ name: 'http', id: 'http' }];
+  expect(storedService(saved, ids)).toBe(storedService(saved, ids));
+  expect(storedService({ ...saved, maintenance: 'other' }, ids).maintenance).toBe('other');
+  expect(storedService(saved)).not.toHaveProperty('chosenIds');
 });
 
 describe('after a restart', () => {
   it('the service of a client is as it was', () => {
-    expect(restart(saved, [], [])).toEqual({ declared: [], registered: [saved], scripts: [] });
+    expect(restart(saved, [], [])).toEqual({
+      services: [{ ...saved, isRestored: true }],
+      scripts: [],
+    });
   });
 
   it('a declared service is as it is declared now, with what clients have added', () => {
-    const { declared } = restart(saved, [web], [{ ...web, port: 81 }]);
-    expect(declared).toEqual([{ ...saved, input: { ...saved.input, port: 81 } }]);
-    expect(JSON.stringify(storedServices([saved], declaring(web)))).not.toContain('secret');
+    const { services } = restart(saved, [web], [{ ...web, port: 81 }]);
+    expect(services).toMatchObject([{ ...saved, input: { ...saved.input, port: 81 } }]);
+    expect(JSON.stringify(storedService({ ...saved, declaredMode: 'serving' }))).not.toContain(
+      'secret',
+    );
   });
 
   it('a service is gone if the configuration has lost it, or has given its id to another', () => {
-    const nothing = { declared: [], registered: [], scripts: [] };
-    expect(restart(saved, [web], [])).toEqual(nothing);
-    expect(restart(saved, [], [{ ...web, service: 'db' }])).toEqual(nothing);
+    expect(restart(saved, [web], []).services).toEqual([]);
+    const { services } = restart(saved, [], [{ service: 'db', id: 'web' }]);
+    expect(services).toMatchObject([{ input: { service: 'db', checks: [] }, statuses: [] }]);
+    expect(services[0]).not.toHaveProperty('maintenance');
   });
 
   it('a maintenance ends if the configuration no longer has it', () => {
-    const { declared } = restart(saved, [{ ...web, mode: 'maintenance' }], [web]);
-    expect(declared.map(({ maintenance }) => maintenance)).toEqual([undefined]);
+    const { services } = restart(saved, [{ ...web, mode: 'maintenance' }], [web]);
+    expect(services.map(({ maintenance }) => maintenance)).toEqual([undefined]);
   });
 
   it('the last results of checks count only if the machine has not rebooted', () => {
-    expect(restart(saved, [], [], { hasRebooted: true }).registered[0]?.statuses).toEqual([]);
+    expect(restart(saved, [], [], { hasRebooted: true }).services[0]?.statuses).toEqual([]);
   });
 
   it('a script runs only if it is declared, or scripts are allowed', () => {
     const scripted = { ...web, checks: [script] };
     const one = { input: scripted, added: ['disk'], reports: [] };
     expect(restart(one, [], [])).toMatchObject({
-      registered: [{ input: { checks: [] } }],
+      services: [{ input: { checks: [] } }],
       scripts: ['disk'],
     });
-    expect(restart(one, [], [], { scriptChecks: true }).registered[0]?.input).toEqual(scripted);
-    expect(restart(one, [scripted], [scripted])).toMatchObject({
-      declared: [{ input: scripted }],
+    expect(restart(one, [], [], { scriptChecks: true }).services[0]?.input).toEqual(scripted);
+    expect(restart({ ...one, added: [] }, [scripted], [scripted])).toMatchObject({
+      services: [{ input: scripted }],
       scripts: [],
     });
   });

@@ -2,7 +2,6 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 
-import { replace } from '../../../../src/agent/daemon/declared-services.ts';
 import { Deferred } from '../../../../src/utils/deferred.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import type { Registration } from '../../../../src/registry/api.ts';
@@ -15,6 +14,11 @@ import { FakeNode } from '../fake-node.ts';
 const ttl = { name: 'ttl', id: 'beat', ttlMs: 500, initialStatus: 'passing' } as const;
 const named = (id: string) => ({ service: id, id, port: 2, checks: [ttl] });
 const kept = { keepChecks: true };
+const planOf = (input: ReturnType<typeof named>) => ({
+  wanted: [{ input, added: [], reports: [] }],
+  removed: [],
+  refused: new Map(),
+});
 
 describe('during a deregistration', () => {
   it.each<[string, number, (registry: ServiceRegistry) => Promise<unknown>]>([
@@ -23,7 +27,7 @@ describe('during a deregistration', () => {
     ['its place within the limit', 1, (registry) => registry.register('new', { port: 2 })],
     ['its id, on the Consul port', 9, ({ own }) => own.put(named('old'), kept)],
     ['the id of its check, on the Consul port', 9, ({ own }) => own.put(named('new'), kept)],
-    ['its id, in a reload', 9, (registry) => replace(registry, named('old'), '')],
+    ['its id, in a reload', 9, ({ own }) => own.apply(() => planOf(named('old')))],
   ])('a new service can take %s', async (_, servicesPerNodeMax, take) => {
     const registry = await new FakeNode().open({ limits: { servicesPerNodeMax } });
     const old = await registry.register('old', { port: 1, checks: [ttl] });

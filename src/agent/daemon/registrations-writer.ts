@@ -24,7 +24,7 @@ import { Saver } from './saver.ts';
  */
 const minorChangeMsMax = 1_000;
 
-export interface KeeperSetting {
+export interface WriterSetting {
   readonly node: FolkmootNode;
   readonly registry: ServiceRegistry;
   readonly file: RegistrationsFile;
@@ -33,8 +33,8 @@ export interface KeeperSetting {
   readonly present: () => readonly StoredService[];
 }
 
-export class ServiceKeeper {
-  readonly #setting: KeeperSetting;
+export class RegistrationsWriter {
+  readonly #setting: WriterSetting;
   readonly #saver: Saver;
   readonly #started = new Deferred();
   /** The new statuses that are not published yet. */
@@ -44,8 +44,8 @@ export class ServiceKeeper {
   #onDisk: readonly StoredService[] = [];
   #isClosed = false;
 
-  /** Create the keeper before the first check is registered, so that no result is published without being stored. */
-  constructor(setting: KeeperSetting) {
+  /** Create the writer before the first check is registered, so that no result is published without being stored. */
+  constructor(setting: WriterSetting) {
     const { node, file, log } = setting;
     this.#setting = setting;
     this.#saver = new Saver(

@@ -1,0 +1,46 @@
+/** Finds the addresses at which callers cannot reach a service. */
+
+import { isIPv6 } from 'node:net';
+
+import { isLoopback } from '../../model/addresses/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { ServiceInput } from '../api.ts';
+import type { LocalRegistration } from './local-registration.ts';
+import { serverOf } from './served-by.ts';
+
+export interface AddressSetting {
+  readonly log: NodeLogger;
+  /** The IP address that the node advertises to other members. */
+  readonly nodeAddress: string;
+  /** Whether all callers may run on this machine, even if `nodeAddress` is not a loopback address. */
+  readonly mayBeOneMachine?: boolean | undefined;
+}
+
+/** Many servers listen on loopback by default. Callers on other machines would send their requests to themselves. */
+export function refuseLoopback(input: ServiceInput, setting: AddressSetting): void {
+  const { nodeAddress, mayBeOneMachine = false } = setting;
+  const { service, address = nodeAddress } = input;
+  if (mayBeOneMachine || isLoopback(nodeAddress)) return;
+  if (!serverOf(input)?.hasServerAddress || !isLoopback(address)) return;
+  const message = `The server of ${service} listens only on ${address}, but its node has the address ${nodeAddress}. Listen on all addresses. If all callers run on this machine, set the option address to '${address}'. Behind a proxy, set address and port to the proxy's.`;
+  throw new FolkmootError('ERR_OPTION', message, { option: 'listen' });
+}
+
+export function warnOfAddress(
+  { service, id, instance, desired: { input } }: LocalRegistration,
+  { log, nodeAddress }: AddressSetting,
+): void {
+  const address = instance?.address ?? nodeAddress;
+  if (isLoopback(address) && !isLoopback(nodeAddress)) {
+    const text =
+      'a service is registered at an address that other machines cannot reach: listen on all addresses, or give the one where it is reached';
+    log.warn({ service, id, address, nodeAddress }, text);
+  }
+  // The server's own check cannot see this mistake, because it connects to 127.0.0.1. A given address may be a proxy's.
+  if (serverOf(input)?.isIpv4Only && !input.address && isIPv6(address)) {
+    const text =
+      "a server on 0.0.0.0 accepts only IPv4, but is registered at the IPv6 address of its node: listen on '::', or set the option address to an IPv4 address";
+    log.warn({ service, id, address }, text);
+  }
+}

@@ -1,0 +1,162 @@
+/** A reload makes the services of an agent what its files say. `property/registry/reloads` draws longer sequences. */
+
+import { describe, expect, it } from 'vitest';
+
+import type { ServiceInput } from '../../src/registry/api.ts';
+import { startAgentAndReader } from '../support/simulation/agent-and-reader.ts';
+
+const ttl = (id: string, more = {}) => ({ name: id, id, ttlMs: 3_600_000, ...more });
+const passing = { initialStatus: 'passing' } as const;
+const db = { service: 'db', port: 80 };
+const web = { service: 'web', id: 'web-1', port: 81 };
+const none = { added: [], removed: [], changed: [] };
+const start = (services: ServiceInput[], limits = {}) =>
+  startAgentAndReader({ services, nodeChecks: [] }, limits);
+
+describe('a reload', () => {
+  it('says which services it has added, removed and changed', async () => {
+    const { reload, lines, seen } = await start([]);
+    expect(await reload({ services: [db, { ...web, tags: ['v1'] }] })).toEqual({
+      ...none,
+      added: ['db', 'web-1'],
+    });
+    seen.length = 0;
+    expect(await reload({ services: [{ ...web, tags: ['v1'] }, db] })).toEqual(none);
+    expect(seen).toEqual([]);
+    expect(await reload({ services: [web] })).toEqual({
+      ...none,
+      removed: ['db'],
+      changed: ['web-1'],
+    });
+    expect(lines('reader')).toEqual(['web-1 web:81 [] serving']);
+    const renamed = await reload({ services: [{ ...web, service: 'db' }] });
+    expect(renamed).toEqual({ ...none, added: ['web-1'], removed: ['web-1'] });
+    await expect(reload({ services: [db, db] })).rejects.toThrow("two services have the id 'db'");
+  });
+
+  it('keeps the mode that an operator has set, unless the files change theirs', async () => {
+    const { reload, own, lines } = await start([{ ...db, mode: 'draining' }]);
+    await own(async (editor) => editor.get('db')?.update({ mode: 'maintenance' }));
+    await reload({ services: [{ ...db, mode: 'draining', port: 81 }] });
+    expect(lines('reader')).toEqual(['db db:81 [] maintenance']);
+    await reload({ services: [db] });
+    expect(lines('reader')).toEqual(['db db:80 [] serving']);
+  });
+
+  it('applies the other services if one is refused, and names it', async () => {
+    const { reload, own, lines } = await start([db], { servicesPerNodeMax: 2 });
+    await own((editor) => editor.register({ service: 'client' }));
+    const refused = reload({ services: [{ service: 'new' }, web] });
+    await expect(refused).rejects.toThrow(/services: web-1: .*servicesPerNodeMax/);
+    expect(lines('reader')).toEqual(['client client:0 [] serving', 'new new:0 [] serving']);
+  });
+
+  it('undoes a step that the catalogue refuses, and applies what fits', async () => {
+    const { reload, lines } = await start([db, web], {
+      nodeBytesMax: 1_024,
+      recordBytesMax: 1_024,
+    });
+    const large = { meta: { text: 'x'.repeat(600) }, tags: ['large'] };
+    const refused = reload({
+      services: [
+        { ...db, ...large },
+        { ...web, ...large },
+      ],
+    });
+    await expect(refused).rejects.toThrow(/services: web-1: .*nodeBytesMax/);
+    expect(lines('reader')).toEqual(['db db:80 [large] serving', 'web-1 web:81 [] serving']);
+  });
+
+  it('renames an instance at the limit on services, and never empties its service', async () => {
+    const checks = [ttl('beat')];
+    const { reload, own, lines, seen } = await start([{ ...web, checks }], {
+      servicesPerNodeMax: 1,
+    });
+    await own(async (editor) => editor.get('web-1')?.report('beat', 'passing'));
+    seen.length = 0;
+    await reload({ services: [{ ...web, id: 'web-2', checks }] });
+    expect(lines('reader')).toEqual(['web-2 web:81 [] serving beat=passing']);
+    expect(seen.map(({ ports }) => ports)).toEqual([[81], [81]]);
+  });
+
+  it('tells instances without a port apart by what their checks ask', async () => {
+    const one = (id: string, ttlMs: number) => ({
+      service: 'web',
+      id,
+      checks: [{ name: 'up', ttlMs }],
+    });
+    const { reload, own, lines } = await start([one('a', 1e6), one('b', 2e6)]);
+    await own(async (editor) => editor.get('a')?.report('up', 'passing'));
+    await reload({ services: [one('b', 1e6), one('a', 2e6)] });
+    expect(lines('reader')).toEqual([
+      'a web:0 [] serving up=critical',
+      'b web:0 [] serving up=passing',
+    ]);
+  });
+
+  it('moves a failing check between the node and a service, and never offers that service', async () => {
+    const ofService = { services: [{ ...web, checks: [ttl('disk')] }] };
+    const { reload, seen } = await start(ofService.services);
+    await reload({ services: [web], nodeChecks: [ttl('disk')] });
+    await reload(ofService);
+    expect(seen.flatMap(({ ports }) => ports)).toEqual([]);
+  });
+
+  it("takes over a client's service with the same id, and then removes it with the files", async () => {
+    const { reload, own, lines } = await start([]);
+    await own((editor) =>
+      editor.register({ ...db, port: 1, checks: [{ name: 'up', ttlMs: 1e6 }] }),
+    );
+    await reload({ services: [db] });
+    expect(lines('reader')).toEqual(['db db:80 [] serving']);
+    await reload({});
+    expect(lines('reader')).toEqual([]);
+  });
+
+  it("takes back the id of a check, and the client's service keeps its check under another", async () => {
+    const services = [{ ...web, checks: [ttl('beat')] }];
+    const { reload, own, lines, checkIds } = await start(services);
+    await own((editor) =>
+      editor.put({ ...db, id: 'db', checks: [ttl('beat')] }, { keepChecks: true }),
+    );
+    await reload({ services });
+    expect(Object.fromEntries(checkIds())).toEqual({
+      'web-1 beat': 'beat',
+      'db beat': 'service:db',
+    });
+    expect(lines('reader').map((line) => line.split(' ').at(-1))).toEqual([
+      'beat=critical',
+      'beat=critical',
+    ]);
+  });
+
+  it("does not take the id of a client's check for a check that only has this name", async () => {
+    const { reload, own, checkIds } = await start([]);
+    await own((editor) => editor.register({ ...db, checks: [ttl('beat')] }));
+    await reload({ services: [{ ...web, checks: [{ name: 'beat', ttlMs: 1e6 }] }] });
+    expect(Object.fromEntries(checkIds())).toEqual({
+      'web-1 beat': 'service:web-1',
+      'db beat': 'beat',
+    });
+  });
+});
+
+describe('a restart', () => {
+  it('stores none of what the files say of a check', async () => {
+    const { disk } = await start([{ ...web, checks: [ttl('beat', { notes: 'secret' })] }]);
+    expect(disk()).toContain('beat');
+    expect(disk()).not.toContain('secret');
+  });
+
+  it('starts a service of the files without the checks of clients, if it is refused with them', async () => {
+    const limits = { checksMax: 2 };
+    const { own, restart, lines } = await start(
+      [{ ...web, checks: [ttl('beat', passing)] }],
+      limits,
+    );
+    await own((editor) => editor.putCheck('web-1', ttl('added')));
+    limits.checksMax = 1;
+    await restart();
+    expect(lines('reader')).toEqual(['web-1 web:81 [] serving beat=passing']);
+  });
+});
