@@ -1,5 +1,6 @@
 /** How the build splits the library into files. */
 
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
@@ -23,6 +24,19 @@ it('folkmoot/metrics loads neither XState nor a module for files', () => {
     readFileSync(file, 'utf8'),
   );
   expect(texts.join('').match(/ from "(?:xstate|node:fs)"/g)).toBeNull();
+});
+
+it('a program that imports the registry loads neither undici nor HTTP/2', () => {
+  // An `import` from `node:http` would read that module's lazy exports, such as `WebSocket`.
+  const program = `
+    await import('folkmoot');
+    await import('folkmoot/registry');
+    console.log(process.moduleLoadList.join('\\n'));`;
+  const loaded = execFileSync(process.execPath, ['--input-type=module', '--eval', program], {
+    encoding: 'utf8',
+  });
+  expect(loaded).toContain('NativeModule http\n');
+  expect(loaded.match(/^NativeModule (?:http2|.*undici)$/gm)).toBeNull();
 });
 
 it('only the bundle of a program that creates a node contains the worker thread', () => {
