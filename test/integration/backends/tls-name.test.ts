@@ -32,7 +32,8 @@ it.each([
     onTestFinished(() => servers.close());
     const get = () => servers.send({ method: 'GET', path: '/' }, signal, () => true);
 
-    expect(await Promise.all([get(), get(), get()])).toMatchObject(Array(3).fill({ text: 'ok' }));
+    const answers = await Promise.all([get(), get(), get()]);
+    expect(answers.map(({ text }) => text)).toEqual(['ok', 'ok', 'ok']);
     expect(sentNames).toEqual([false]);
 
     // Neither the kept connection nor its TLS session may vouch for another address.

@@ -57,7 +57,7 @@ async function storyOf({ input, turns, runs, stopMs }: Scene, isScheduled: boole
     turn: fromPromise(({ signal }) => turn(signal)),
     run: fromPromise(({ signal }) => run(signal)),
   };
-  const actor = createActor(checkMachine.provide({ actors } as never), {
+  const actor = createActor(checkMachine.provide({ actors }), {
     clock,
     input: { ...input, ...(isScheduled && { ttlMs: Infinity }) },
   });

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 
 import { Answer, ReadyBody } from '../../../../src/ports/consul-http/answer.ts';
 import { send } from '../../../../src/ports/consul-http/send.ts';
@@ -7,7 +7,8 @@ import { send } from '../../../../src/ports/consul-http/send.ts';
 it.each([1_000, 10_000])('a gzipped body of %i bytes keeps only its own memory', async (length) => {
   const body = new ReadyBody('x'.repeat(length));
   const request = { headers: { 'accept-encoding': 'gzip' } };
-  send(new Answer(200, body), request as never, { writeHead: vi.fn(), end: vi.fn() } as never);
+  const response = { writeHead: () => undefined, end: () => undefined };
+  send(new Answer(200, body), request as never, response as never);
   const zipped = (await body.zipped) as Buffer;
   expect(gunzipSync(zipped)).toEqual(body.bytes);
   expect(zipped.buffer.byteLength).toBe(zipped.length);
