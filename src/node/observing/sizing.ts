@@ -24,11 +24,11 @@ export interface IdleCost {
  * The cost of one run of each periodic task. Each cost includes sending one reply, because on average a node answers as
  * many requests as it sends.
  */
-const probe = { bytes: 240, cpuMs: 1.9 };
-const gossipInterval = { bytes: 28, cpuMs: 0.15 };
+const probe = { bytes: 240, cpuMs: 2.2 };
+const gossipInterval = { bytes: 28, cpuMs: 0.18 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };
 
-const memoryMb = { base: 72, perMember: 0.01, perInstance: 0.003 };
+const memoryMb = { base: 98, perMember: 0.0065, perInstance: 0.0011 };
 
 export function idleCost({ members, instances }: ClusterSize, timing: ProtocolTiming): IdleCost {
   // A task with an interval of 0 never runs.
