@@ -12,6 +12,7 @@ import { eventLoad } from './scenarios/event-load.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
 import { events } from './scenarios/events.ts';
 import { fairness, fleet } from './scenarios/fleet.ts';
+import { httpChecks } from './scenarios/http-checks.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { largeFleet } from './scenarios/large-fleet.ts';
@@ -55,6 +56,7 @@ export const scenarios: readonly Scenario[] = [
   consulPorts,
   largeFleet,
   reload,
+  httpChecks,
   storedFollower,
   busy,
   busySockets,

@@ -21,7 +21,7 @@ export const largeFleet: Scenario = {
   name: 'large-fleet',
   title: 'Reading a large fleet, beside Consul',
   about:
-    'One agent knows many simulated members. Each offers `web` and nine of ninety other services, with one check each. Here the Go agent is `consul agent -dev`, which gets the same entries through its catalog. The times are the CPU time of all threads for one request. A check changes before each HTTP request. The DNS queries ask for A records of `web` with a tag, and each miss names another tag. The memory is resident, and is measured ten seconds after the join. Its peak includes all requests.',
+    'One agent knows many simulated members. Each offers `web` and nine of ninety other services, with one check each. Here the Go agent is `consul agent -dev`, which gets the same entries through its catalog. The times are the CPU time of all threads for one request. A check changes before each HTTP request. Folkmoot is still [dialling its tethers](../operations/COSTS.md#where-the-cost-comes-from) then, which counts too. The DNS queries ask for A records of `web` with a tag, and each miss names another tag. The memory is resident, and is measured ten seconds after the join. Its peak includes all requests.',
   published: { kinds: ['go', 'folkmoot'], repeats: 3 },
   kinds: ['go', 'released', 'folkmoot'],
   figures: {

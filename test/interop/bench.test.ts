@@ -47,6 +47,7 @@ it.each([
   ['stored-follower'],
   ['large-fleet', '--kinds=folkmoot'],
   ['reload', '--kinds=folkmoot'],
+  ['http-checks', '--kinds=folkmoot'],
 ])('the benchmark %s runs to its end', async (name, ...flags) => {
   const { stdout, stderr } = await bench(name, '--quick', ...flags);
   expect(stdout + stderr).not.toContain('broke off');
