@@ -11,7 +11,7 @@ it('a line that waits for a stalled disk keeps no slab of the buffer pool alive'
   vi.mocked(writeSync).mockReturnValue(0);
   const before = new Set(process.listeners('exit'));
   const output = new ServiceOutput();
-  const flush = process.listeners('exit').find((one) => !before.has(one)) ?? expect.unreachable();
+  const flush = process.listeners('exit').find((one) => !before.has(one)) as (code: number) => void;
   onTestFinished(() => void process.off('exit', flush));
   const out = output.to(Object.assign(new EventEmitter(), { fd: 99 }) as never);
   out('under way\n');
