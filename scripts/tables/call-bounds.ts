@@ -57,7 +57,7 @@ export const callSections: Sections = {
         'core/replication/owner.ts': [
           '{putsWaitingMax} registry calls that wait for their broadcast',
         ],
-        'registry/own-services/registration-calls.ts': [
+        'registry/own-services/call-queue.ts': [
           '{registrationCallsMax} pending calls on one registration',
         ],
         'clients/routing/upstream.ts': ['{waitingMax} client requests that wait for an instance'],
