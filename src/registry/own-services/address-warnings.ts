@@ -1,7 +1,5 @@
 /** Finds the addresses at which callers cannot reach a service. */
 
-import { isIPv6 } from 'node:net';
-
 import { isLoopback } from '../../model/addresses/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -28,7 +26,7 @@ export function refuseLoopback(input: ServiceInput, setting: AddressSetting): vo
 }
 
 export function warnOfAddress(
-  { service, id, instance, desired: { input } }: LocalRegistration,
+  { service, id, instance }: LocalRegistration,
   { log, nodeAddress }: AddressSetting,
 ): void {
   const address = instance?.address ?? nodeAddress;
@@ -36,11 +34,5 @@ export function warnOfAddress(
     const text =
       'a service is registered at an address that other machines cannot reach: listen on all addresses, or give the one where it is reached';
     log.warn({ service, id, address, nodeAddress }, text);
-  }
-  // The server's own check cannot see this mistake, because it connects to 127.0.0.1. A given address may be a proxy's.
-  if (serverOf(input)?.isIpv4Only && !input.address && isIPv6(address)) {
-    const text =
-      "a server on 0.0.0.0 accepts only IPv4, but is registered at the IPv6 address of its node: listen on '::', or set the option address to an IPv4 address";
-    log.warn({ service, id, address }, text);
   }
 }
