@@ -1,6 +1,6 @@
 /** Lets a node leave its cluster when the process exits, for a host that has a graceful stop of its own. */
 
-import { constants } from 'node:os';
+import { convertProcessSignalToExitCode } from 'node:util';
 
 import { optionError } from '../options/option-error.ts';
 import { ownMark } from '../system/processes/signals.ts';
@@ -140,6 +140,6 @@ class ExitWatch {
     this.#leave();
     process.kill(process.pid, signal);
     // PID 1 ignores a signal that has no handler.
-    process.exit(128 + constants.signals[signal]);
+    process.exit(convertProcessSignalToExitCode(signal));
   }
 }

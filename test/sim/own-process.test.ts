@@ -84,9 +84,9 @@ describe('random bytes', () => {
     expect((await drawn(8, draw))[0]).not.toEqual(first[0]);
   });
 
-  it.runIf('randomUUIDv7' in crypto)('randomUUIDv7 follows the seed and the clock', async () => {
+  it('randomUUIDv7 follows the seed and the clock', async () => {
     const draw = () => ({
-      id: (Reflect.get(crypto, 'randomUUIDv7') as () => string)(),
+      id: crypto.randomUUIDv7(),
       now: Date.now(),
     });
     const all = await drawn(7, draw);

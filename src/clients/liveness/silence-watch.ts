@@ -109,9 +109,7 @@ export class SilenceWatch {
     watching.subscribe(({ instances }) => (present = instances)).unsubscribe();
     const byNode = new Map<string, ServiceInstance[]>();
     for (const instance of present) {
-      const others = byNode.get(instance.node);
-      if (others === undefined) byNode.set(instance.node, [instance]);
-      else others.push(instance);
+      byNode.getOrInsert(instance.node, []).push(instance);
     }
     return byNode;
   }

@@ -82,7 +82,7 @@ export class InstancePools {
     const entry = { key, instance, origin, servername, allowH2, pool, usedBy: 0 };
     this.#count(entry, 1);
     if (this.#pools.size >= Math.max(poolsMax, poolsPerAddressMax * this.#counts.size)) {
-      this.#drop([...this.#pools.values()].reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
+      this.#drop(this.#pools.values().reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
     }
     this.#pools.set(entry.key, entry);
     this.#departures.add(entry);

@@ -80,7 +80,7 @@ export class GracefulClose implements SharedServer {
   }
 
   get #areAllDraining(): boolean {
-    return [...this.services].every(({ isDraining }) => isDraining);
+    return this.services.values().every(({ isDraining }) => isDraining);
   }
 
   async #close(deadline: AbortSignal): Promise<void> {

@@ -69,7 +69,5 @@ function anchored(expression: string): Matches {
  */
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
-  return (text) => {
-    return verdicts.getOrInsertComputed(text, matches);
-  };
+  return (text) => verdicts.getOrInsertComputed(text, matches);
 }
