@@ -7,7 +7,7 @@ import type { KeepAliveTimes } from '../tcp/keep-alive.ts';
 /** Without a delay, Node.js leaves all values to the system. */
 const linuxDefaults: KeepAliveTimes = { idleMs: 7_200_000, intervalMs: 75_000, count: 9 };
 
-/** Node.js keeps the values under symbols. Older versions lack those of the interval and the count. */
+/** Node.js keeps the values under symbols. */
 const symbols = Object.getOwnPropertySymbols(new Socket().setKeepAlive(true));
 const keys = ['', 'InitialDelay', 'Interval', 'Count'].map((part) =>
   symbols.find(({ description }) => description === `kSetKeepAlive${part}`),
