@@ -24,8 +24,8 @@ export interface IdleCost {
  * The cost of one run of each periodic task. Each cost includes sending one reply, because on average a node answers as
  * many requests as it sends.
  */
-const probe = { bytes: 240, cpuMs: 2.2 };
-const gossipInterval = { bytes: 28, cpuMs: 0.18 };
+const probe = { bytes: 240, cpuMs: 2.4 };
+const gossipInterval = { bytes: 28, cpuMs: 0.2 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };
 
 const memoryMb = { base: 98, perMember: 0.0065, perInstance: 0.0011 };
