@@ -6,6 +6,9 @@ import net, { BoundSocket } from 'node:net';
 import util from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { RegistryAgent } from '../../src/clients/http/index.ts';
+import { createRegistry } from '../../src/registry/index.ts';
+import type { Registry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
 // The types of Node.js lack these.
@@ -146,18 +149,29 @@ describe('a BoundSocket', () => {
   });
 });
 
-it("the proxy of the test's global agent changes no request between servers", async () => {
-  const { globalAgent } = http;
-  onTestFinished(() => void (http.globalAgent = globalAgent));
-  http.globalAgent = new http.Agent({ proxyEnv: { HTTP_PROXY: 'http://user:secret@127.0.0.1:9' } });
-  const seen: unknown[] = [];
-  using cluster = await startCluster({ nodes: 2 }, () => {
-    const server = http.createServer(({ url, headers }, response) => {
-      seen.push(url, headers['proxy-authorization']);
-      response.end();
+it.each([
+  ['the global agent', () => undefined],
+  ['a RegistryAgent', (registry: Registry) => new RegistryAgent(registry)],
+])(
+  "the proxy of the test's global agent changes no request between servers by %s",
+  async (_, agentOf) => {
+    const { globalAgent } = http;
+    onTestFinished(() => void (http.globalAgent = globalAgent));
+    http.globalAgent = new http.Agent({
+      proxyEnv: { HTTP_PROXY: 'http://user:secret@127.0.0.1:9' },
     });
-    server.listen(80);
-  });
-  await cluster.call('n1', () => once(http.get('http://n2/orders'), 'response'));
-  expect(seen).toEqual(['/orders', undefined]);
-});
+    const seen: unknown[] = [];
+    using cluster = await startCluster({ nodes: 2 }, async (node) => {
+      const server = http.createServer(({ url, headers }, response) => {
+        seen.push(url, headers['proxy-authorization']);
+        response.end();
+      });
+      server.listen(80);
+      return { agent: agentOf(await createRegistry(node)) };
+    });
+    await cluster.call('n1', ({ agent }) =>
+      once(http.get('http://n2/orders', { agent }), 'response'),
+    );
+    expect(seen).toEqual(['/orders', undefined]);
+  },
+);

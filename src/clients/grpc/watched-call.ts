@@ -119,9 +119,11 @@ function callInfo(authority: string, path: string, instance: ServiceInstance): O
 }
 
 function callOutcome({ code, details }: StatusObject): Outcome {
-  const attributes = { 'rpc.status_code': status[code] };
+  // A server may send a code that has no name.
+  const name = status[code] ?? String(code);
+  const attributes = { 'rpc.status_code': name };
   if (code === status.OK) return { attributes };
-  return { failure: details, attributes: { ...attributes, 'error.type': status[code] } };
+  return { failure: details, attributes: { ...attributes, 'error.type': name } };
 }
 
 function resultOf({ code }: StatusObject): AttemptResult {

@@ -4,7 +4,7 @@
  */
 
 import http from 'node:http';
-import type { Agent, ClientRequest } from 'node:http';
+import type { Agent, AgentOptions, ClientRequest } from 'node:http';
 
 import { currentProcess, outsideProcesses } from '../process/virtual-process.ts';
 import type { VirtualProcess } from '../process/virtual-process.ts';
@@ -70,7 +70,10 @@ function copyOf(shared: Agent): FullAgent {
   for (const key of settings) {
     const value: unknown = Reflect.get(shared, key);
     // A proxy package may have put an agent there that lacks some settings.
-    if (value !== undefined) Reflect.set(agent, key, key === 'options' ? { ...value } : value);
+    if (value !== undefined) Reflect.set(agent, key, value);
   }
+  // A `RegistryAgent` would take the machine's proxy from these options.
+  const { proxyEnv: _proxyEnv, ...options } = Reflect.get(agent, 'options') as AgentOptions;
+  Reflect.set(agent, 'options', options);
   return agent;
 }
