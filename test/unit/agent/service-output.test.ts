@@ -1,14 +1,19 @@
 import { EventEmitter } from 'node:events';
-import { write, writeSync } from 'node:fs';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { ServiceOutput } from '../../../src/agent/service-output.ts';
 
-vi.mock('node:fs', { spy: true });
-
 it('a line that waits for a stalled disk keeps no slab of the buffer pool alive', () => {
-  vi.mocked(write).mockImplementation(() => undefined);
-  vi.mocked(writeSync).mockReturnValue(0);
+  const write = vi.spyOn(fs, 'write').mockImplementation(() => undefined);
+  const writeSync = vi.spyOn(fs, 'writeSync').mockReturnValue(0);
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    write.mockRestore();
+    writeSync.mockRestore();
+    syncBuiltinESMExports();
+  });
   const before = new Set(process.listeners('exit'));
   const output = new ServiceOutput();
   const flush = process.listeners('exit').find((one) => !before.has(one)) as (code: number) => void;
@@ -17,6 +22,6 @@ it('a line that waits for a stalled disk keeps no slab of the buffer pool alive'
   out('under way\n');
   out('waits\n');
   flush(0);
-  const waiting = vi.mocked(writeSync).mock.lastCall?.[1] as unknown as Buffer;
+  const waiting = writeSync.mock.lastCall?.[1] as unknown as Buffer;
   expect([String(waiting), waiting.buffer.byteLength]).toEqual(['waits\n', 6]);
 });
