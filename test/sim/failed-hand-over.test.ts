@@ -50,6 +50,23 @@ describe('a hand-over that has failed', () => {
     }),
   );
 
+  it.each([
+    ['hands over', { handOver: () => {} }, undefined],
+    ['has no handOver', {}, 'ERR_STATE'],
+  ])('at a port in use passes to the service on the next port, which %s', (_, options, code) =>
+    play(async (registry) => {
+      await once(createServer().listen(80), 'listening');
+      const server = createServer();
+      await registry.serve('log', server, { id: 'log-80', handOver });
+      await once(server.listen(80), 'error');
+      await close(server);
+      const served = await registry.serve('log', server, { id: 'log-81', ...options });
+      server.listen(81);
+      await served.registered;
+      expect(Object(await registry.stop()).code).toBe(code);
+    }),
+  );
+
   it('is reported even if the stop cannot wait for another server', () =>
     play(async (registry) => {
       await (await registry.serve('log', createServer().listen(80), { handOver })).stop();

@@ -28,7 +28,10 @@ export function keepsOtherKeys(given: Keys, node: NodeKeys): boolean {
 
 /** After a rotation by gossip, a worker may restart with the configuration that the others were started with. */
 function isUnchanged(given: Keys, { atStart }: NodeKeys): boolean {
-  return given.length === atStart.length && given.every((key) => has(atStart, key));
+  const hasSamePrimary = hasPrimaryOf(atStart.slice(0, 1), given);
+  return (
+    hasSamePrimary && given.length === atStart.length && given.every((key) => has(atStart, key))
+  );
 }
 
 function hasPrimaryOf(keys: Keys, [primary]: Keys): boolean {

@@ -14,6 +14,7 @@ it.each([
   ['the first configuration after a rotation by gossip', '1', '2', '1', 'starts'],
   ['a new key', '1', '1', '2', 'is refused'],
   ['a new key, and the old one as its spare', '1', '1', '21', 'is refused'],
+  ['the spare key as its key, which was never installed', '12', '1', '21', 'is refused'],
   ['only the spare key', '12', '12', '2', 'is refused'],
 ])('a process with %s', (_, atStart, present, given, outcome) => {
   const node = { atStart: keysOf(atStart), present: keysOf(present) };
