@@ -1,6 +1,7 @@
 /** Checks of a node, aliases, ids of checks, and registrations that a later process resumes. */
 
 import { describe, expect, it } from 'vitest';
+import { planServices } from '../../src/agent/daemon/plan-services.ts';
 import { createRegistry } from '../../src/registry/create-registry.ts';
 import type { SavedService } from '../../src/registry/own-services/saved-service.ts';
 import type { ServiceRegistry } from '../../src/registry/service-registry.ts';
@@ -226,8 +227,10 @@ describe('what is saved', () => {
     await cluster.run(20_000);
     cluster.restart('a');
     await cluster.run(5_000);
-    const wanted = saved.map((one) => Object.assign({ isRestored: true }, one));
-    await on(({ own }) => own.apply(() => ({ wanted, removed: [], refused: new Map() })));
+    await on(({ own }) => {
+      const stored = { services: saved, areStored: true, chosenIds: new Map(), now: Date.now() };
+      return own.apply(() => planServices({ services: [], nodeChecks: [] }, stored));
+    });
     const statuses = () => seen('web')?.checks.map(({ status }) => status);
     expect(statuses()).toEqual(['warning', 'critical']);
     expect(seen('web')).toMatchObject({ mode: 'maintenance', nodeMaintenanceReason: 'new kernel' });

@@ -51,6 +51,20 @@ describe('a reload', () => {
     expect(lines('reader')).toEqual(['client client:0 [] serving', 'new new:0 [] serving']);
   });
 
+  it('applies files with which the next start would fail, and says so', async () => {
+    const { reload, lines } = await start([]);
+    const conflict = new Error('two checks have one id');
+    await expect(reload({ services: [db], conflict })).rejects.toBe(conflict);
+    expect(lines('reader')).toEqual(['db db:80 [] serving']);
+  });
+
+  it('refuses a service whose check has the id of another in the files', async () => {
+    const { reload, checkIds } = await start([]);
+    const services = [web, db].map((one) => Object.assign({ checks: [ttl('beat')] }, one));
+    await expect(reload({ services })).rejects.toThrow(/services: db: .*has that id/);
+    expect(Object.fromEntries(checkIds())).toEqual({ 'web-1 beat': 'beat' });
+  });
+
   it('undoes a step that the catalogue refuses, and applies what fits', async () => {
     const { reload, lines } = await start([db, web], {
       nodeBytesMax: 1_024,
@@ -142,6 +156,17 @@ describe('a reload', () => {
 });
 
 describe('a restart', () => {
+  it('keeps the id of a check whose service a client has deregistered', async () => {
+    const services = [web, db].map((one) =>
+      Object.assign({ checks: [{ name: 'alive', ttlMs: 1e6 }] }, one),
+    );
+    const { reload, own, restart, checkIds } = await start(services);
+    await reload({ services: services.slice(1) });
+    await own((editor) => editor.remove('db'));
+    await restart();
+    expect(Object.fromEntries(checkIds())).toEqual({ 'db alive': 'service:db' });
+  });
+
   it('stores none of what the files say of a check', async () => {
     const { disk } = await start([{ ...web, checks: [ttl('beat', { notes: 'secret' })] }]);
     expect(disk()).toContain('beat');

@@ -21,7 +21,7 @@ import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
 import { listTexts } from './list-texts.ts';
 import type { ListTexts } from './list-texts.ts';
 import { OpenResponses } from './open-responses.ts';
-import { OwnServices } from './own-services.ts';
+import { OutputCache } from './output-cache.ts';
 import { ResponseCache } from './response-cache.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
@@ -82,7 +82,7 @@ export class ConsulCluster {
         changedAt.set(instance, index);
         return index;
       },
-      own: new OwnServices(node.name, registry),
+      own: new OutputCache(node.name, registry),
     };
     this.texts = listTexts(this.context);
     this.cache = new ResponseCache(this.indexes, this.context.own);

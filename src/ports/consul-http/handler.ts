@@ -17,7 +17,7 @@ import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
 import { whenReady } from './readiness.ts';
 import { sharedUrl } from './response-cache.ts';
-import { showsOutputs } from './own-services.ts';
+import { showsOutputs } from './output-cache.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
 import { demandWholeCluster } from './scope.ts';

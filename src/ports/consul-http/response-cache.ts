@@ -11,8 +11,8 @@ import type { Answer } from './answer.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
 import type { Indexes } from './indexes.ts';
-import { showsOutputs } from './own-services.ts';
-import type { OwnServices } from './own-services.ts';
+import { showsOutputs } from './output-cache.ts';
+import type { OutputCache } from './output-cache.ts';
 import { headersOf, send } from './send.ts';
 
 /** The versions of the data that a cached response was built from. If one of them changes, the response is stale. */
@@ -49,7 +49,7 @@ const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ResponseCache {
   readonly #indexes: Indexes;
-  readonly #own: OwnServices;
+  readonly #own: OutputCache;
   readonly #byUrl = new Map<string, Cached>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
@@ -62,7 +62,7 @@ export class ResponseCache {
   /** The number of times that clients have changed a local service. */
   #changes = 0;
 
-  constructor(indexes: Indexes, own: OwnServices) {
+  constructor(indexes: Indexes, own: OutputCache) {
     this.#indexes = indexes;
     this.#own = own;
   }

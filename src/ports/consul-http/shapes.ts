@@ -9,7 +9,7 @@ import type { Member, MemberStatus, Tags } from '../../model/members/member.ts';
 import type { TaggedAddress } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { capabilityKey } from '../../catalogue/capability.ts';
-import type { OwnServices } from './own-services.ts';
+import type { OutputCache } from './output-cache.ts';
 
 export interface ShapeContext {
   readonly datacenter: string;
@@ -25,7 +25,7 @@ export interface ShapeContext {
   readonly index: (key: string) => number;
   /** Returns the blocking-query index of an instance. The result stays the same for the same instance object. */
   readonly indexOf: (instance: ServiceInstance) => number;
-  readonly own: OwnServices;
+  readonly own: OutputCache;
   /** Whether the reader is on another machine and has no token. */
   readonly isForStranger?: boolean;
 }

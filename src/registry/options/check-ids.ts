@@ -33,20 +33,8 @@ export class CheckIds {
     else this.#byService.set(serviceId, ids);
   }
 
-  /** Assigns an id to each check of a service, as {@link choose} does. */
-  identified(
-    resolved: ResolvedService,
-    inputs: readonly CheckInput[],
-    before: readonly Identity[],
-  ): ResolvedService {
-    const names = resolved.specs.map(({ name }) => name);
-    const ids = this.choose(resolved.record.id, names, inputs, before);
-    const specs = resolved.specs.map((spec, index) => ({ ...spec, id: ids[index] ?? spec.name }));
-    return { ...resolved, specs };
-  }
-
   /**
-   * Returns an id for each check of a service. Each check gets the first of these candidates that is free:
+   * Assigns an id to each check of a service. Each check gets the first of these candidates that is free:
    * - the id that the user gave
    * - the check's previous id, from `before`
    * - the name that the user gave
@@ -54,32 +42,49 @@ export class CheckIds {
    *
    * @throws FolkmootError `ERR_OPTION` if an id that the user gave belongs to another check.
    */
-  choose(
-    serviceId: string,
-    names: readonly string[],
-    inputs: readonly { readonly id?: string | undefined; readonly name?: string | undefined }[],
+  identified(
+    resolved: ResolvedService,
+    inputs: readonly CheckInput[],
     before: readonly Identity[],
-  ): readonly string[] {
-    const taken = new Set<string>();
-    const isFree = (id: string | undefined): id is string =>
-      id !== undefined && !taken.has(id) && (this.#owners.get(id) ?? serviceId) === serviceId;
+  ): ResolvedService {
+    const { id: serviceId } = resolved.record;
+    const taken: Identity[] = [];
     for (const [index, { id }] of inputs.entries()) {
       if (id === undefined) continue;
       const remedy = 'Another check of this node has that id.';
-      if (!isFree(id)) throw optionError(`checks[${index}].id`, id, remedy);
-      taken.add(id);
+      if (!this.#isFree(id, serviceId, taken)) throw optionError(`checks[${index}].id`, id, remedy);
+      taken.push({ name: id });
     }
-    return names.map((name, index) => {
-      const given = inputs[index];
-      if (given?.id !== undefined) return given.id;
-      const earlier = before.find((one) => one.name === name)?.id;
-      const single = inputs.length === 1 ? `service:${serviceId}` : undefined;
-      let id = [earlier, given?.name, single].find(isFree) ?? `service:${serviceId}:${name}`;
-      for (let number = 2; !isFree(id); number += 1) {
-        id = `service:${serviceId}:${name}:${number}`;
-      }
-      taken.add(id);
-      return id;
+    const specs = resolved.specs.map((spec, index) => {
+      const wishes = [before.find(({ name }) => name === spec.name)?.id, inputs[index]?.name];
+      const id =
+        inputs[index]?.id ?? this.choose(serviceId, spec.name, wishes, inputs.length, taken);
+      taken.push({ name: id });
+      return { ...spec, id };
     });
+    return { ...resolved, specs };
+  }
+
+  /** The first free one of `wishes`, or an id in Consul's form. The service has `count` checks, and `taken` have ids. */
+  choose(
+    serviceId: string,
+    name: string,
+    wishes: readonly (string | undefined)[],
+    count: number,
+    taken: readonly Identity[],
+  ): string {
+    const isFree = (id: string | undefined): boolean =>
+      id !== undefined && this.#isFree(id, serviceId, taken);
+    const single = count === 1 ? `service:${serviceId}` : undefined;
+    let id = [...wishes, single].find(isFree) ?? `service:${serviceId}:${name}`;
+    for (let number = 2; !isFree(id); number += 1) id = `service:${serviceId}:${name}:${number}`;
+    return id;
+  }
+
+  #isFree(id: string, serviceId: string, taken: readonly Identity[]): boolean {
+    return (
+      (this.#owners.get(id) ?? serviceId) === serviceId &&
+      !taken.some((one) => checkIdOf(one) === id)
+    );
   }
 }

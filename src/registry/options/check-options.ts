@@ -134,6 +134,14 @@ export function resolveChecks(
   return { specs: [...specs.values()], functions };
 }
 
+/** The names that {@link resolveChecks} gives to the valid checks of one service. */
+export function checkNames(checks: readonly CheckInput[]): readonly string[] {
+  const names = new Map<string, unknown>();
+  for (const check of checks)
+    names.set(nameOf('checks', check.name, kindOf('checks', check), names), check);
+  return [...names.keys()];
+}
+
 /** Finds the kind of a check, and refuses options that this kind does not take. */
 function kindOf(option: string, input: unknown): CheckKind {
   if (typeof input !== 'object' || input === null) {

@@ -137,14 +137,6 @@ const serviceOptions = {
   enableTagOverride: boolean(false),
 } satisfies OptionTable<Omit<ServiceInput, 'service' | 'id'>>;
 
-/** The defaults of a service's options. An option without a default is `null`. */
-export const serviceDefaults: Readonly<Record<string, unknown>> = Object.fromEntries(
-  Object.entries<OptionTable[string]>(serviceOptions).map(([name, row]) => [
-    name,
-    row.initial ?? null,
-  ]),
-);
-
 /** The options that `update` can change. */
 export const changeableOptions: readonly string[] = Object.keys(serviceOptions);
 

@@ -2,9 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
+import type { CheckStart } from '../../checks/check-spec.ts';
 import type { CheckStatus, ServiceMode } from '../../model/services/service.ts';
 import type { ServiceInput } from '../api.ts';
+import type { CheckInput } from '../options/check-input.ts';
 
 export interface SavedService {
   /** The options of the service. If the saved registration is for the node's own checks, only `checks` is used. */
@@ -65,33 +66,21 @@ export function isSameButForReports(
   return a !== undefined && b !== undefined && isDeepStrictEqual(essence(a), essence(b));
 }
 
-/** Computes the initial states of a saved service's checks, for resuming the service at the time `now`. */
-export function startsOf(
-  { reports, statuses = [] }: Omit<SavedService, 'input'>,
-  specs: readonly CheckSpec[],
-  now: number,
-): readonly CheckStart[] {
-  return specs.flatMap(({ name, probe }): CheckStart[] => {
-    const isIts = ({ check }: SavedStatus): boolean => check === name;
-    if (probe.kind !== 'ttl' || !reports.some(isIts))
-      return statuses.filter(isIts).map(({ status }) => ({ name, status }));
-    return reports.filter(isIts).map(({ status, output, at }) => {
-      // The elapsed time `now - at` is negative if the system clock was set back. Treat that as 0.
-      const ttlLeftMs = Math.max(0, probe.ttlMs - Math.max(0, now - at));
-      return { name, status: ttlLeftMs > 0 ? status : 'critical', output, ttlLeftMs };
-    });
-  });
-}
-
-/** Merges the initial check states `starts` into `resumed`. Each entry in `starts` restarts the TTL of its check. */
-export function overridden(
-  resumed: readonly CheckStart[],
-  starts: readonly CheckStart[],
-): readonly CheckStart[] {
-  const byName = new Map(resumed.map((start) => [start.name, start]));
-  for (const start of starts) {
-    const { ttlLeftMs: _left, ...before } = byName.get(start.name) ?? start;
-    byName.set(start.name, { ...before, ...start });
-  }
-  return [...byName.values()];
+/**
+ * Lets `check` go on with the saved state of the check named `from`. Empty if there is none. With `now`, a TTL goes on
+ * too, and otherwise it starts anew.
+ */
+export function continuing(
+  check: CheckInput,
+  { reports, statuses = [] }: SavedService,
+  { from = check.name, now }: { readonly from?: string; readonly now?: number },
+): CheckStart[] {
+  const { name = '' } = check;
+  const report = reports.find((one) => one.check === from);
+  const { status } = report ?? statuses.find((one) => one.check === from) ?? {};
+  if (status === undefined) return [];
+  if (report === undefined || !('ttlMs' in check)) return [{ name, status }];
+  // The elapsed time is negative if the system clock was set back. Treat that as 0.
+  const ttlLeftMs = Math.max(0, check.ttlMs - Math.max(0, (now ?? report.at) - report.at));
+  return [{ name, status: ttlLeftMs > 0 ? status : 'critical', output: report.output, ttlLeftMs }];
 }

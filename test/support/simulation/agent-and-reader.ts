@@ -4,7 +4,7 @@ import { AgentServices } from '../../../src/agent/daemon/agent-services.ts';
 import type { ServicesSetting } from '../../../src/agent/daemon/agent-services.ts';
 import { Closers } from '../../../src/agent/daemon/closers.ts';
 import { fileText, parseStored } from '../../../src/agent/daemon/registrations-format.ts';
-import type { Declarations } from '../../../src/agent/config/judge-services.ts';
+import type { Declarations, JudgedDeclarations } from '../../../src/agent/config/judge-services.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { createRegistry } from '../../../src/registry/create-registry.ts';
@@ -58,7 +58,7 @@ export async function startAgentAndReader(first: Declarations, limits = {}) {
     seen,
     own: <T>(work: (editor: ServiceRegistry['own']) => Promise<T>) =>
       onAgent(({ registry }) => work(registry.own)),
-    reload: (next: Partial<Declarations>) => {
+    reload: (next: Partial<JudgedDeclarations>) => {
       files = { services: [], nodeChecks: [], ...next };
       return onAgent((agent) => agent.reload(files));
     },

@@ -20,6 +20,14 @@ const saved: SavedService = {
   statuses,
 };
 
+const restored = {
+  input: saved.input,
+  added: ['alive'],
+  maintenance: 'new disks',
+  starts: [{ name: 'http', status: 'passing' }],
+  isRestored: true,
+};
+
 /** Returns the services that the next start registers, and the scripts that it leaves out. */
 function restart(one: SavedService, [before]: ServiceInput[], after: ServiceInput[], rules = {}) {
   const stored = storedService({ ...one, declaredMode: before && (before.mode ?? 'serving') });
@@ -28,10 +36,9 @@ function restart(one: SavedService, [before]: ServiceInput[], after: ServiceInpu
     hasRebooted: false,
     ...rules,
   });
-  const checkNames = ({ checks = [] }: ServiceInput) => checks.map(({ name = '' }) => name);
   const { wanted } = planServices(
     { services: after, nodeChecks: [] },
-    { ...present, areStored: true, checkNames },
+    { ...present, areStored: true, now: 0 },
   );
   return { services: wanted.filter(({ input }) => input.service !== ''), scripts };
 }
@@ -46,14 +53,14 @@ it('a service is stored as the same object until it or the ids of its checks cha
 describe('after a restart', () => {
   it('the service of a client is as it was', () => {
     expect(restart(saved, [], [])).toEqual({
-      services: [{ ...saved, isRestored: true }],
+      services: [{ ...restored, source: { kind: 'client' } }],
       scripts: [],
     });
   });
 
   it('a declared service is as it is declared now, with what clients have added', () => {
     const { services } = restart(saved, [web], [{ ...web, port: 81 }]);
-    expect(services).toMatchObject([{ ...saved, input: { ...saved.input, port: 81 } }]);
+    expect(services).toMatchObject([{ ...restored, input: { ...saved.input, port: 81 } }]);
     expect(JSON.stringify(storedService({ ...saved, declaredMode: 'serving' }))).not.toContain(
       'secret',
     );
@@ -62,8 +69,8 @@ describe('after a restart', () => {
   it('a service is gone if the configuration has lost it, or has given its id to another', () => {
     expect(restart(saved, [web], []).services).toEqual([]);
     const { services } = restart(saved, [], [{ service: 'db', id: 'web' }]);
-    expect(services).toMatchObject([{ input: { service: 'db', checks: [] }, statuses: [] }]);
-    expect(services[0]).not.toHaveProperty('maintenance');
+    expect(services).toMatchObject([{ input: { service: 'db', checks: [] }, starts: [] }]);
+    expect(services[0]?.maintenance).toBeUndefined();
   });
 
   it('a maintenance ends if the configuration no longer has it', () => {
@@ -72,7 +79,7 @@ describe('after a restart', () => {
   });
 
   it('the last results of checks count only if the machine has not rebooted', () => {
-    expect(restart(saved, [], [], { hasRebooted: true }).services[0]?.statuses).toEqual([]);
+    expect(restart(saved, [], [], { hasRebooted: true }).services[0]?.starts).toEqual([]);
   });
 
   it('a script runs only if it is declared, or scripts are allowed', () => {

@@ -3,11 +3,11 @@
 import { expect, it } from 'vitest';
 import { Answer } from '../../../../src/ports/consul-http/answer.ts';
 import { Indexes } from '../../../../src/ports/consul-http/indexes.ts';
-import type { OwnServices } from '../../../../src/ports/consul-http/own-services.ts';
+import type { OutputCache } from '../../../../src/ports/consul-http/output-cache.ts';
 import { ResponseCache, sharedUrl } from '../../../../src/ports/consul-http/response-cache.ts';
 
 it('the response cache reuses a response that is sorted by distance until the coordinates change', async () => {
-  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
   let view = new Map();
   const asked = { url: '/v1/list?near=a', key: 'nodes', coordinates: () => view };
   const ask = () => answers.get(asked, async () => new Answer(200, ''));
@@ -19,7 +19,7 @@ it('the response cache reuses a response that is sorted by distance until the co
 
 it.each(['checks', 'all'])('one answer is made for all who ask for %s at once', async (key) => {
   const indexes = new Indexes('a', () => 0);
-  const answers = new ResponseCache(indexes, { revision: 0 } as OwnServices);
+  const answers = new ResponseCache(indexes, { revision: 0 } as OutputCache);
   const ask = () =>
     answers.get({ url: '/v1/list', key }, async (index) => new Answer(200, `${index}`));
   const before = Array.from({ length: 100 }, ask);
@@ -41,7 +41,7 @@ it.each([
 it.each(['before', 'after'])(
   'the response cache lets the event loop run between answers that compute %s an await',
   async (when) => {
-    const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+    const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
     const order: string[] = [];
     const make = async (): Promise<Answer> => {
       if (when === 'after') await Promise.resolve();
@@ -58,7 +58,7 @@ it.each(['before', 'after'])(
 );
 
 it('an answer that waits or fails does not hold up the next one', async () => {
-  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
   const get = (url: string, make: () => Promise<Answer>) => answers.get({ url, key: 'all' }, make);
   void get('waits', () => new Promise(() => {}));
   await expect(get('fails', () => Promise.reject(new Error('no')))).rejects.toThrow('no');

@@ -15,9 +15,8 @@ const ttl = { name: 'ttl', id: 'beat', ttlMs: 500, initialStatus: 'passing' } as
 const named = (id: string) => ({ service: id, id, port: 2, checks: [ttl] });
 const kept = { keepChecks: true };
 const planOf = (input: ReturnType<typeof named>) => ({
-  wanted: [{ input, added: [], reports: [] }],
+  wanted: [{ input, added: [], source: { kind: 'client' } as const }],
   removed: [],
-  refused: new Map(),
 });
 
 describe('during a deregistration', () => {

@@ -38,7 +38,7 @@ export function showsOutputs(key: string): boolean {
   return !/^(?:nodes|services?|offers)(?:\/|$)/.test(key);
 }
 
-export class OwnServices {
+export class OutputCache {
   readonly node: string;
   readonly #registry: ServiceRegistry;
   readonly #reported = new Map<string, Reported>();
