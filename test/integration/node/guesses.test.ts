@@ -21,7 +21,7 @@ const guesses = [
   ["F.defineQuery('a', { '~standard': {} })", '{ request, response }'],
   ['F.coalesceEvents(500)', 'periodMs'],
   ['F.stopOnSignals(node, nothing)()', 'cleanUp'],
-  ["registry.register('web', 80)", 'Give an object with some of: port'],
+  ["registry.register('web', 80)", 'Give an object with some of: id, port'],
   ["registry.watch('web', {}, nothing)", 'watch(...).subscribe(callback)'],
   ["registry.resolve('web', 'v1')", 'Give an object with some of: tag'],
   [

@@ -58,6 +58,8 @@ describe('the keys of a node in a worker thread', () => {
     const { runtime, recorder } = await start();
     await change(runtime, 'install', second);
     await change(runtime, 'use', second);
+    const spare = new Uint8Array(16).fill(9);
+    await change(runtime, 'install', spare);
     const died = runtime.command({ kind: 'set-tags', tags: new Map([['fault', 'exit']]) });
     await expect(died).rejects.toMatchObject({ code: 'ERR_WORKER' });
     await waitFor(() => recorder.supervisions.at(-1)?.kind === 'restored');
@@ -67,12 +69,17 @@ describe('the keys of a node in a worker thread', () => {
       keys: new Map([
         [text(second), 1],
         [text(first), 1],
+        [text(spare), 1],
       ]),
       primaryKeys: new Map([[text(second), 1]]),
     });
     // The new thread was handed the key, but a new process would lack it.
-    expect(await change(runtime, 'list', fingerprintOf(second))).toMatchObject({
+    expect(await change(runtime, 'list', fingerprintOf(spare))).toMatchObject({
       startedWith: new Map([['a', false]]),
+    });
+    // An operator puts a key into the configuration before it becomes the primary key.
+    expect(await change(runtime, 'list', fingerprintOf(second))).toMatchObject({
+      startedWith: new Map([['a', true]]),
     });
   });
 
