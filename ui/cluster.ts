@@ -28,6 +28,8 @@ export class ShownCluster {
   freeze = '';
   /** How far the agent's clock is ahead of the browser's clock. */
   aheadMs = 0;
+  /** When the latest message was sent. */
+  heardAt = 0;
   readonly nodes = new Map<string, ShownNode>();
   /** Node-level checks and maintenance, by node name. Nodes that have neither are absent. */
   readonly nodeRecords = new Map<string, ShownInstance>();
@@ -45,6 +47,7 @@ export class ShownCluster {
 
   apply(message: LiveMessage): void {
     this.aheadMs = message.now - Date.now();
+    this.heardAt = message.now;
     if (message.kind === 'all') this.#begin(message);
     else {
       for (const name of message.goneNodes) {

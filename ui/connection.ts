@@ -12,17 +12,19 @@ export function setToken(token: string): void {
 
 function headers(): Record<string, string> {
   const token = sessionStorage.getItem(tokenKey) ?? '';
-  // No header can carry other characters, so the agent cannot accept such a token.
-  if (/[^ -~\u00A0-\u00FF]/.test(token)) throw new Refused(403, '');
-  return token === '' ? {} : { 'X-Consul-Token': token };
+  // No header can carry control characters, so the agent cannot accept such a token.
+  if (/\p{Cc}/u.test(token)) throw new Refused(403, '');
+  // A header is a string of bytes.
+  const bytes = String.fromCodePoint(...new TextEncoder().encode(token));
+  return token === '' ? {} : { 'X-Consul-Token': bytes };
 }
 
-/** An error response from the agent. `message` is the response body. */
+/** An error response from the agent, or from a proxy. */
 class Refused extends Error {
   readonly status: number;
 
   constructor(status: number, text: string) {
-    super(text || `The agent answered ${status}`);
+    super(text || `The agent answered ${status}.`);
     this.status = status;
   }
 }
@@ -35,7 +37,11 @@ export function reasonOf(error: unknown): string {
 async function request(path: string, signal: AbortSignal): Promise<Response> {
   const response = await fetch(`data/${path}`, { headers: headers(), signal });
   if (response.ok) return response;
-  throw new Refused(response.status, await response.text());
+  const { status } = response;
+  // The agent refuses in plain text. A proxy sends a whole page.
+  const isPage = response.headers.get('Content-Type')?.includes('html') === true;
+  const ofProxy = `The agent cannot be reached: a proxy answered ${status}.`;
+  throw new Refused(status, isPage ? ofProxy : await response.text());
 }
 
 export async function ask<T>(
@@ -52,7 +58,7 @@ export type ConnectionState =
   /** The agent is unreachable, or has responded with an error. */
   | { readonly kind: 'lost'; readonly reason: string }
   /** A token is needed, or the given one is not accepted. */
-  | { readonly kind: 'locked'; readonly isWrong: boolean };
+  | { readonly kind: 'locked'; readonly reason: string };
 
 export interface Listener {
   readonly message: (message: LiveMessage) => void;
@@ -91,7 +97,7 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof Refused && (error.status === 401 || error.status === 403)) {
-        state({ kind: 'locked', isWrong: sessionStorage.getItem(tokenKey) !== null });
+        state({ kind: 'locked', reason: lockText(error) });
         sessionStorage.removeItem(tokenKey);
         return;
       }
@@ -100,6 +106,12 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
     await pause(retryMs, signal);
     retryMs = Math.min(retryMsMax, retryMs * 2);
   }
+}
+
+function lockText({ status, message }: Refused): string {
+  if (sessionStorage.getItem(tokenKey) !== null) return 'The agent did not accept this token.';
+  // A 403 without a token has a cause of its own, such as a host name that a proxy has passed on.
+  return status === 403 ? message : '';
 }
 
 /** Why the stream of updates stopped: the agent ended it, or the tab was hidden. */
@@ -155,7 +167,7 @@ async function readLines(
   }
 }
 
-/** Waits for `ms`. Resolves early if the tab's visibility changes or `signal` aborts. */
+/** Waits for `ms`, or until `signal` aborts. A pause that has an end also ends when the tab's visibility changes. */
 export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
@@ -164,8 +176,9 @@ export function pause(ms: number, signal: AbortSignal): Promise<void> {
       signal.removeEventListener('abort', done);
       resolve();
     };
-    const timer = setTimeout(done, ms);
-    document.addEventListener('visibilitychange', done);
+    const timer = ms === Infinity ? undefined : setTimeout(done, ms);
+    if (timer !== undefined) document.addEventListener('visibilitychange', done);
     signal.addEventListener('abort', done);
+    if (signal.aborted) done();
   });
 }

@@ -8,7 +8,7 @@ import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts
 import type { OutputsAnswer } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
-import { checkText, LastResults, Outputs } from './outputs.tsx';
+import { checkText, LastResults, Outputs, withoutColours } from './outputs.tsx';
 import { Mark, Tags } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { placeOf } from './summaries.ts';
@@ -52,11 +52,14 @@ export function rowText(
     checksText(instance, checked) || 'none',
     ...tagsOf(instance),
     ...checked.flatMap((one) =>
-      one.checks.map(({ name, status }) => `${status} ${checkText(one, name)}`),
+      // A search for `passing` must not find a critical instance by another of its checks.
+      one.checks.map(
+        ({ name, status }) => `${status === 'passing' ? '' : status} ${checkText(one, name)}`,
+      ),
     ),
     ...checked
       .flatMap((one) => answers?.get(placeOf(one))?.value?.outputs ?? [])
-      .map(({ kind, output }) => `${kind} ${output}`),
+      .map(({ kind, output }) => `${kind} ${withoutColours(output)}`),
   ].join(' ');
 }
 
@@ -166,7 +169,8 @@ function checksText({ nodeStatus }: ShownInstance, checked: readonly ShownInstan
   // A failed node runs no checks. Its last results say nothing about the present.
   if (nodeStatus === 'failed') return `${checks.length} unknown`;
   const well = checks.filter(({ status }) => status === 'passing').length;
-  return `${well} of ${checks.length} passing`;
+  // The text names no status, because the search would then find every row by it.
+  return `${well} of ${checks.length} ok`;
 }
 
 function tagsOf({ tags, zone, meta }: ShownInstance): readonly string[] {

@@ -24,7 +24,7 @@ import {
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
 import type { ViewProps } from './services.tsx';
-import { placeOf } from './summaries.ts';
+import { checkTone, placeOf } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
 
 export function Node({ cluster, route }: ViewProps): JSX.Element {
@@ -37,8 +37,9 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
         <h1 tabIndex={-1}>{name}</h1>
         {node !== undefined && (
           <p class="sum">
-            <Mark is={node.status} /> since <When at={node.since} now={cluster.now()} />,{' '}
-            {node.address} <Tags tags={node.tags.map(tagText)} />
+            <Mark is={node.status} like={checkTone(node, own)} /> since{' '}
+            <When at={node.since} now={cluster.now()} />, {node.address}{' '}
+            <Tags tags={node.tags.map(tagText)} />
           </p>
         )}
       </div>
@@ -78,7 +79,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
     <>
       <div class="bar">
         <h2>Services</h2>
-        {all.length > 0 && <Search route={route} label="Search by name, address or status" />}
+        <Search route={route} label="Search by name, address or status" />
       </div>
       <Rows
         route={route}

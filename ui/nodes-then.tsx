@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 
 import type { NodeThen, ShownThen } from '../src/ports/ui/protocol.ts';
 import {
+  countText,
   HistoryStart,
   Mark,
   Progress,
@@ -18,6 +19,7 @@ import {
 import { linkTo, linkWith } from './route.ts';
 import type { PageRoute } from './route.ts';
 import type { ViewProps } from './services.tsx';
+import { worstNodeFirst } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
 
 interface ThenProps extends ViewProps {
@@ -67,53 +69,60 @@ function Table({
       </p>
     );
   }
-  const nowOf = (name: string): string => cluster.nodes.get(name)?.status ?? 'reaped';
-  const found = search(nodes, wordsOf(route), ({ status, name, address, since }) => {
-    const present = status === nowOf(name) ? 'same' : nowOf(name);
-    return [status, name, address, whenText(since, now), present].join(' ');
+  /** The node's present status, or `undefined` if it has had the same one ever since. */
+  const changeOf = ({ name, status }: NodeThen): string | undefined => {
+    const present = cluster.nodes.get(name);
+    if (present?.status !== status) return present?.status ?? 'reaped';
+    return present.since > at ? `${status} again` : undefined;
+  };
+  const found = search(nodes, wordsOf(route), (node) => {
+    const { status, name, address, since } = node;
+    return [status, name, address, whenText(since, now), changeOf(node) ?? 'same'].join(' ');
   });
-  const changed = nodes.filter(({ name, status }) => status !== nowOf(name)).length;
+  const changed = nodes.filter((node) => changeOf(node) !== undefined).length;
   const known = new Set(nodes.map(({ name }) => name));
   const later = [...cluster.nodes.keys()].filter((name) => !known.has(name)).length;
   return (
     <>
       <p class="sum">
-        {nodes.length} {nodes.length === 1 ? 'node' : 'nodes'}, {changed || 'none'} changed since
-        then
-        {later > 0 && `; ${later} came later`}
+        {countText(nodes.length)} {nodes.length === 1 ? 'node' : 'nodes'},{' '}
+        {changed === 0 ? 'none' : countText(changed)} changed since then
+        {later > 0 && `; ${countText(later)} came later`}
       </p>
       <Rows
         route={route}
-        items={found.toSorted(worstFirst)}
+        items={found.toSorted((a, b) => worstNodeFirst({ node: a }, { node: b }, at))}
         columns={['Status', 'Node', 'Address', 'Since', 'Now']}
         caption="Nodes at that time, the worst first"
         none="No node matches the search."
-        row={({ name, address, status, since }) => (
-          <tr key={name}>
-            <td class="status">
-              <Mark is={status} />
-            </td>
-            <th scope="row">
-              <a href={linkTo(['nodes', name])}>{name}</a>
-            </th>
-            <td class="address">{address}</td>
-            <td class="since">
-              <When at={since} now={cluster.now()} />
-            </td>
-            <td class="now">
-              {status === nowOf(name) ? <span class="also">same</span> : <Mark is={nowOf(name)} />}
-            </td>
-          </tr>
-        )}
+        row={(node) => {
+          const { name, address, status, since } = node;
+          const change = changeOf(node);
+          return (
+            <tr key={name}>
+              <td class="status">
+                <Mark is={status} />
+              </td>
+              <th scope="row">
+                <a href={linkTo(['nodes', name])}>{name}</a>
+              </th>
+              <td class="address">{address}</td>
+              <td class="since">
+                <When at={since} now={cluster.now()} />
+              </td>
+              <td class="now">
+                {change === undefined ? (
+                  <span class="also">same</span>
+                ) : (
+                  <Mark is={change} like={cluster.nodes.get(name)?.status} />
+                )}
+              </td>
+            </tr>
+          );
+        }}
       />
     </>
   );
-}
-
-const order = ['failed', 'suspect', 'leaving', 'alive', 'left'];
-
-function worstFirst(a: NodeThen, b: NodeThen): number {
-  return order.indexOf(a.status) - order.indexOf(b.status) || (a.name < b.name ? -1 : 1);
 }
 
 interface NeighbourProps {
@@ -148,9 +157,8 @@ export function TimeInput({ route, at, label }: TimeInputProps): JSX.Element {
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const typed = Date.parse(input.current?.value ?? '');
-    // The field shows whole seconds, and the start of that second can lie before the change that a link has led to.
-    const isUnchanged = typed === Date.parse(localText(at));
-    location.hash = linkWith(route, 'at', String(isUnchanged ? at : typed));
+    // Every view shows whole seconds, so a typed time includes all that happened within its second.
+    location.hash = linkWith(route, 'at', String(typed + 999));
   };
   // Without `max`, the year takes six digits before the cursor moves on.
   return (

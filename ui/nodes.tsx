@@ -7,11 +7,11 @@ import { NodesThen, TimeInput } from './nodes-then.tsx';
 import { Mark, Rows, search, Search, Tags, When, whenText, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
-import { hasFailedLongAgo, worstNodeFirst } from './summaries.ts';
+import { worstNodeFirst } from './summaries.ts';
 import type { NodeSummary } from './summaries.ts';
 
 export function Nodes(props: ViewProps): JSX.Element {
-  const at = Number(props.route.query.get('at') ?? Number.NaN);
+  const at = Number(props.route.query.get('at')?.trim() || Number.NaN);
   // The time comes from the URL, which a user may have edited.
   const isTime = !Number.isNaN(new Date(at).getTime());
   return isTime ? <NodesThen {...props} at={at} /> : <NodesNow {...props} />;
@@ -30,7 +30,6 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
       ),
   );
   const [openedAt] = useState(now);
-  const age = ({ node }: NodeSummary): number => Number(hasFailedLongAgo(node, now));
   return (
     <>
       <div class="bar">
@@ -40,7 +39,7 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
       </div>
       <Rows
         route={route}
-        items={found.toSorted((a, b) => age(a) - age(b) || worstNodeFirst(a, b))}
+        items={found.toSorted((a, b) => worstNodeFirst(a, b, now))}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"
         none="No node matches the search."
@@ -62,12 +61,12 @@ interface NodeRowProps {
 function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
   const today = new Date(now).toDateString();
   return useMemo(() => {
-    const { node, services, trouble } = summary;
+    const { node, services, trouble, tone } = summary;
     const { name, address, status, since, tags } = node;
     return (
       <tr>
         <td class="status">
-          <Mark is={status} />
+          <Mark is={status} like={tone} />
         </td>
         <th scope="row">
           <a href={linkTo(['nodes', name])}>{name}</a>

@@ -25,6 +25,11 @@ export function checkText({ checks }: ShownInstance, name: string): string {
   return title === name ? name : `${title} (${name})`;
 }
 
+/** Scripts write the colour codes of a terminal. */
+export function withoutColours(output: string): string {
+  return output.replaceAll(/\p{Cc}\[[\d;]*m/gu, '');
+}
+
 interface OutputsProps {
   readonly instance: ShownInstance;
   readonly loaded: Loaded<OutputsAnswer>;
@@ -76,7 +81,7 @@ export function Outputs({ instance, loaded }: OutputsProps): JSX.Element {
                 </>
               )}
             </span>
-            {output !== '' && <pre>{output}</pre>}
+            {output !== '' && <pre>{withoutColours(output)}</pre>}
             <Changes changes={value.history?.changes[index] ?? []} loadedAt={loaded.at} />
           </li>
         ))}

@@ -9,7 +9,7 @@ import type {
   PartitionServer,
   PartitionStatus,
 } from '../src/model/services/partition-status.ts';
-import { Mark, Progress, Rows, search, wordsOf } from './parts.tsx';
+import { countText, Mark, Progress, Rows, search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { PageRoute } from './route.ts';
 import { placeOf } from './summaries.ts';
@@ -35,22 +35,31 @@ const roleTexts = {
   stored: 'on disk',
 };
 
+/** What a partition can lack. The first that applies is shown. */
+const lacks = ['no-holder', 'under-replicated'] as const;
+
 export function Partitions({ service, counts, route }: PartitionsProps): JSX.Element {
   const loaded = useAnswer<PartitionStatus | null>('partitions', { service }, againMs, counts);
+  const { value, cause, error } = loaded;
+  // The counts come with each change, and the rest takes a request.
+  const isCurrent = cause === counts && error === undefined;
+  const status = value && (isCurrent ? value : { ...value, counts });
   return (
     <section class="partitions">
       <h2>Partitions</h2>
       <Progress loaded={loaded} of="the partitions" />
-      {loaded.value && <Details status={loaded.value} route={route} />}
+      {status && <Details status={status} isCurrent={isCurrent} route={route} />}
     </section>
   );
 }
 
 interface DetailsProps extends Pick<PartitionsProps, 'route'> {
   readonly status: PartitionStatus;
+  /** Whether the servers and partitions in `status` were read after the latest change. */
+  readonly isCurrent: boolean;
 }
 
-function Details({ status, route }: DetailsProps): JSX.Element {
+function Details({ status, isCurrent, route }: DetailsProps): JSX.Element {
   const words = wordsOf(route);
   const { service, count, copies, counts, servers, ignored } = status;
   const troubles = troublesOf(status);
@@ -61,7 +70,7 @@ function Details({ status, route }: DetailsProps): JSX.Element {
   return (
     <>
       <p class="sum">
-        {count} partitions, {copies} {copies === 1 ? 'copy' : 'copies'} each:{' '}
+        {countText(count)} partitions, {copies} {copies === 1 ? 'copy' : 'copies'} each:{' '}
         {countsText(counts) || 'all in place'}
       </p>
       {ignored.map((one) => (
@@ -72,7 +81,7 @@ function Details({ status, route }: DetailsProps): JSX.Element {
       <Rows
         route={route}
         items={search(rows, words, (server) =>
-          server === null ? `Missing ${lackText(status)}` : serverText(server),
+          server === null ? `Missing ${lackText(status)}` : serverText(server, isCurrent),
         )}
         columns={['Server', 'Holds', 'Can stop', 'Partitions']}
         caption={`Partitions of ${service} by server`}
@@ -81,7 +90,12 @@ function Details({ status, route }: DetailsProps): JSX.Element {
           server === null ? (
             <LackRow key="" status={status} />
           ) : (
-            <ServerRow key={placeOf(server)} server={server} status={status} />
+            <ServerRow
+              key={placeOf(server)}
+              server={server}
+              status={status}
+              isCurrent={isCurrent}
+            />
           )
         }
       />
@@ -125,6 +139,14 @@ function Legend(): JSX.Element {
           {roleTexts[role]}
         </span>
       ))}
+      {lacks.map((lack) => (
+        <span key={lack}>
+          <svg viewBox="0 0 1 4" preserveAspectRatio="none" aria-hidden="true">
+            <LackCell lack={lack} at={0} />
+          </svg>{' '}
+          {lack}
+        </span>
+      ))}
     </p>
   );
 }
@@ -144,20 +166,32 @@ function byNode(servers: readonly PartitionServer[]): readonly PartitionServer[]
 }
 
 function lackOf(conditions: PartitionReport['conditions']): string | undefined {
-  return conditions.find((one) => one === 'no-holder' || one === 'under-replicated');
+  return lacks.find((lack) => conditions.includes(lack));
 }
 
 function lackText({ counts }: PartitionStatus): string {
   return countsText({ ...counts, stuck: 0, moving: 0 });
 }
 
-function serverText(server: PartitionServer): string {
-  const { node, state, holds } = server;
-  return [node, state === 'serving' ? '' : state, holds, canStopText(server)].join(' ');
+function serverText(server: PartitionServer, isCurrent: boolean): string {
+  const { node, state } = server;
+  return [
+    node,
+    state === 'serving' ? '' : state,
+    holdsText(server),
+    canStopText(server, isCurrent),
+  ].join(' ');
 }
 
-function canStopText({ canStop, reason }: PartitionServer): string {
-  return canStop ? 'yes' : `no: ${reason}`;
+/** The record of a failed server still lists its partitions. */
+function holdsText({ state, holds }: PartitionServer): string {
+  return state === 'failed' ? `0 (had ${countText(holds)})` : countText(holds);
+}
+
+/** An operator acts on a "yes", so an outdated one is not shown. */
+function canStopText({ canStop, reason }: PartitionServer, isCurrent: boolean): string {
+  if (!canStop) return `no: ${reason}`;
+  return isCurrent ? 'yes' : 'not known yet';
 }
 
 /** A copy that is missing has no cell in any server's row. */
@@ -165,18 +199,7 @@ function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element 
   const text = lackText(status);
   const cellOf = ({ partition, conditions }: PartitionReport): JSX.Element | undefined => {
     const lack = lackOf(conditions);
-    if (lack === undefined) return undefined;
-    return (
-      <rect
-        key={partition}
-        class={lack}
-        x={partition}
-        width={0.85}
-        height={lack === 'no-holder' ? 4 : 2}
-      >
-        <title>{`${partition}: ${lack}`}</title>
-      </rect>
-    );
+    return lack === undefined ? undefined : <LackCell key={partition} lack={lack} at={partition} />;
   };
   return (
     <tr>
@@ -199,10 +222,12 @@ function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element 
 interface ServerRowProps {
   readonly server: PartitionServer;
   readonly status: PartitionStatus;
+  readonly isCurrent: boolean;
 }
 
-function ServerRow({ server, status }: ServerRowProps): JSX.Element {
-  const { node, state, holds } = server;
+function ServerRow({ server, status, isCurrent }: ServerRowProps): JSX.Element {
+  const { node, state } = server;
+  const holds = holdsText(server);
   const cellOf = (report: PartitionReport): JSX.Element | undefined => {
     const role = roles.find((one) => report[one].includes(node));
     return role && <Cell key={report.partition} role={role} at={report.partition} />;
@@ -214,7 +239,7 @@ function ServerRow({ server, status }: ServerRowProps): JSX.Element {
         {state !== 'serving' && <span class="also"> {state}</span>}
       </th>
       <td>{holds}</td>
-      <td>{canStopText(server)}</td>
+      <td>{canStopText(server, isCurrent)}</td>
       <td class="strip">
         <svg
           viewBox={`0 0 ${status.count} 4`}
@@ -242,6 +267,14 @@ function Cell({ role, at }: { role: (typeof roles)[number]; at: number }): JSX.E
   return (
     <rect class={role} x={at} width={0.85} {...shapes[role]}>
       <title>{`${at}: ${roleTexts[role]}`}</title>
+    </rect>
+  );
+}
+
+function LackCell({ lack, at }: { readonly lack: string; readonly at: number }): JSX.Element {
+  return (
+    <rect class={lack} x={at} width={0.85} height={lack === 'no-holder' ? 4 : 2}>
+      <title>{`${at}: ${lack}`}</title>
     </rect>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 
-import { replaceQuery } from './route.ts';
+import { replaceQuery } from './navigation.ts';
 import type { PageRoute } from './route.ts';
 import type { Loaded } from './use-answer.ts';
 
@@ -28,12 +28,12 @@ const tones: Readonly<Record<string, readonly [tone: string, sign: string]>> = {
 
 interface MarkProps {
   readonly is: string;
-  /** Whether an operator has caused the status. It then gets the colour of maintenance, not that of a failure. */
-  readonly isPlanned?: boolean;
+  /** The status whose colour and symbol it gets, if its own would mislead: `maintenance` for a planned outage. */
+  readonly like?: string | undefined;
 }
 
-export function Mark({ is, isPlanned = false }: MarkProps): JSX.Element {
-  const [tone, sign] = tones[isPlanned ? 'maintenance' : is] ?? ['idle', '○'];
+export function Mark({ is, like = is }: MarkProps): JSX.Element {
+  const [tone, sign] = tones[like] ?? ['idle', '○'];
   return (
     <span class={`mark ${tone}`}>
       <span aria-hidden="true">{sign}</span> {is}
@@ -100,9 +100,10 @@ export function More({ route, total }: MoreProps): JSX.Element | null {
   if (total <= shown) return null;
   const showMore = (button: HTMLElement): void => {
     // The button moves away or disappears, so the keyboard goes on from the last row.
-    const last = button.previousElementSibling?.querySelector<HTMLElement>(
-      'tbody > tr:last-child, .steps > li:last-child',
-    );
+    const list = button.previousElementSibling;
+    const last =
+      list?.querySelector<HTMLElement>('tbody > tr:last-child, .steps > li:last-child') ??
+      document.querySelector<HTMLElement>('main h1');
     last?.setAttribute('tabindex', '-1');
     last?.focus();
     replaceQuery(route, 'rows', String(shown + rowsMax));
@@ -155,7 +156,14 @@ interface ProgressProps {
 
 /** Says that data is still loading, or has failed to load. Otherwise an empty view would say that there is none. */
 export function Progress({ loaded: { value, error }, of }: ProgressProps): JSX.Element | null {
-  if (error === undefined) return value === undefined ? <p class="none">Loading {of} …</p> : null;
+  if (error === undefined && value !== undefined) return null;
+  if (error === undefined) {
+    return (
+      <p class="none" aria-busy="true">
+        Loading {of} …
+      </p>
+    );
+  }
   return (
     <p class="banner warn">
       Could not {value === undefined ? 'load' : 'refresh'} {of}: {error}
@@ -204,7 +212,13 @@ export function When({ at, now }: { readonly at: number; readonly now: number })
 export function whenText(at: number, now: number): string {
   const date = new Date(at);
   const isToday = date.toDateString() === new Date(now).toDateString();
-  return isToday ? timeOfDay(date) : `${dayText(date)} ${timeOfDay(date)}`;
+  return isToday ? timeOfDay(date) : dateText(at);
+}
+
+/** Formats a time as `31 Jan 14:03:12`. */
+export function dateText(at: number): string {
+  const date = new Date(at);
+  return `${dayText(date)} ${timeOfDay(date)}`;
 }
 
 /** Formats a day as `31 Jan`. Avoids `Intl`, which takes longer to load than the page takes to render. */
@@ -214,7 +228,7 @@ function dayText(date: Date): string {
 }
 
 /** Formats a time as `14:03:12`. */
-export function timeOfDay(date: Date): string {
+function timeOfDay(date: Date): string {
   return date.toTimeString().slice(0, 8);
 }
 

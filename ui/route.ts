@@ -27,12 +27,6 @@ export function linkWith({ path, query }: PageRoute, name: string, value: string
   return linkTo(path, changed);
 }
 
-/** Sets one query parameter without adding an entry to the browser's history. */
-export function replaceQuery(route: PageRoute, name: string, value: string): void {
-  history.replaceState(null, '', linkWith(route, name, value));
-  dispatchEvent(new HashChangeEvent('hashchange'));
-}
-
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -11,7 +11,8 @@ import { checkedOf, InstanceRows, isOpenAtFirst, rowText } from './instance-rows
 import type { Answers } from './instance-rows.tsx';
 import { useOutputs } from './outputs.tsx';
 import { Partitions } from './partitions.tsx';
-import { Rows, rowsOf, search, Search, wordsOf } from './parts.tsx';
+import { countText, More, Rows, rowsOf, search, Search, wordsOf } from './parts.tsx';
+import { usableText } from './services.tsx';
 import type { ViewProps } from './services.tsx';
 import { placeOf } from './summaries.ts';
 
@@ -19,7 +20,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const [, service = ''] = route.path;
   const words = wordsOf(route);
   const all = cluster.instancesOf(service).toSorted(worstInstanceFirst);
-  const usable = all.filter(({ isUsable }) => isUsable).length;
+  const summary = cluster.services().find((one) => nameKey(one.service) === nameKey(service));
   const counts = cluster.partitions.get(nameKey(service));
   const [answers, setAnswers] = useState<Answers>(new Map());
   // The rows that the user has expanded or collapsed.
@@ -44,14 +45,14 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
     <>
       <div class="bar">
         <h1 tabIndex={-1}>{service}</h1>
-        {all.length > 0 && (
-          <>
-            <p class="sum">
-              {usable} of {all.length} instances usable
-            </p>
-            <Search route={route} label="Search by node, tag or status" />
-          </>
+        {summary !== undefined && (
+          <p class="sum">
+            {usableText(summary)} instances usable
+            {all.length > summary.total &&
+              `, not counting ${countText(all.length - summary.total)} whose node failed long ago`}
+          </p>
         )}
+        <Search route={route} label="Search by node, tag or status" />
       </div>
       <Rows
         route={route}
@@ -74,10 +75,12 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
       />
       {words.length > 0 && unread > 0 && (
         <p class="none">
-          The search lacks the outputs of {unread} of {troubled.length} troubled instances, which
-          are not loaded.
+          The search lacks the outputs of {countText(unread)} of {countText(troubled.length)}{' '}
+          troubled instances, which are not loaded.
         </p>
       )}
+      {/* A long table has its own button, which also lets the search read more. */}
+      {found.length <= rowsOf(route) && <More route={route} total={troubled.length} />}
       {counts !== undefined && <Partitions service={service} counts={counts} route={route} />}
       {askedFor([...searched, ...shown], cluster).map((one) => (
         <Asker key={placeOf(one)} instance={one} setAnswers={setAnswers} />

@@ -5,7 +5,7 @@ import { useMemo } from 'preact/hooks';
 
 import { byCondition } from '../src/model/services/service-summary.ts';
 import type { ShownCluster } from './cluster.ts';
-import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
+import { countText, Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { PageRoute } from './route.ts';
 import type { ServiceOverview } from './summaries.ts';
@@ -18,8 +18,8 @@ export interface ViewProps {
 export function Services({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const all = cluster.services();
-  const found = search(all, words, ({ level, service, usable, total, trouble, tags }) =>
-    [level, service, `${usable} of ${total}`, trouble, ...tags].join(' '),
+  const found = search(all, words, (one) =>
+    [one.level, one.service, usableText(one), one.trouble, ...one.tags].join(' '),
   );
   return (
     <>
@@ -39,21 +39,23 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
   );
 }
 
+export function usableText({ usable, total }: ServiceOverview): string {
+  return `${countText(usable)} of ${countText(total)}`;
+}
+
 function ServiceRow({ summary }: { readonly summary: ServiceOverview }): JSX.Element {
   // Preact skips diffing when it gets the same element again.
   return useMemo(() => {
-    const { service, level, isPlanned = false, usable, total, tags, trouble } = summary;
+    const { service, level, isPlanned, tags, trouble } = summary;
     return (
       <tr>
         <td class="status">
-          <Mark is={level} isPlanned={isPlanned} />
+          <Mark is={level} like={isPlanned && 'maintenance'} />
         </td>
         <th scope="row">
           <a href={linkTo(['services', service])}>{service}</a>
         </th>
-        <td class="usable">
-          {usable} of {total}
-        </td>
+        <td class="usable">{usableText(summary)}</td>
         <td class="trouble">{trouble}</td>
         <td class="tags">
           <Tags tags={tags} />

@@ -4,18 +4,20 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 
 import { setToken } from './connection.ts';
+import type { ConnectionState } from './connection.ts';
 
 interface TokenFormProps {
-  /** Whether a token was refused. */
-  readonly isWrong: boolean;
+  readonly state: ConnectionState;
   readonly given: () => void;
 }
 
-export function TokenForm({ isWrong, given }: TokenFormProps): JSX.Element {
+export function TokenForm({ state, given }: TokenFormProps): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     setToken(input.current?.value ?? '');
+    // An empty field shows that the form was sent, also if the answer is the same as before.
+    if (input.current !== null) input.current.value = '';
     given();
   };
   return (
@@ -29,7 +31,7 @@ export function TokenForm({ isWrong, given }: TokenFormProps): JSX.Element {
         <input ref={input} type="password" required autoFocus autocomplete="off" />
       </label>
       <button type="submit">Show the cluster</button>
-      {isWrong && <p role="alert">The agent did not accept this token.</p>}
+      <p role="alert">{'reason' in state ? state.reason : 'Asking the agent …'}</p>
     </form>
   );
 }

@@ -1,6 +1,6 @@
 /** A hook that fetches data from the agent, and refreshes it while the component is mounted. */
 
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { ask, hiddenMs, pause, reasonOf } from './connection.ts';
 
@@ -11,6 +11,8 @@ export interface Loaded<T> {
   readonly at: number;
   /** Why the last request failed. */
   readonly error: string | undefined;
+  /** The cause for which `value` was fetched. If the caller has another one by now, `value` may be outdated. */
+  readonly cause?: unknown;
 }
 
 export const unloaded: Loaded<never> = { value: undefined, at: 0, error: undefined };
@@ -29,28 +31,39 @@ export function useAnswer<T>(
 ): Loaded<T> {
   const question = JSON.stringify([path, query]);
   const [loaded, setLoaded] = useState<Loaded<T> & { readonly question: string }>();
+  // A new cause ends only the pause. If it aborted the request, a busy cluster would never get an answer through.
+  const latest = useRef({ cause, pausing: new AbortController() });
+  useEffect(() => {
+    latest.current.cause = cause;
+    latest.current.pausing.abort();
+  }, [cause]);
   useEffect(() => {
     const over = new AbortController();
-    const { signal } = over;
     const load = async (): Promise<void> => {
-      while (!signal.aborted) {
+      while (!over.signal.aborted) {
+        latest.current.pausing = new AbortController();
+        const { cause: asked, pausing } = latest.current;
+        let pauseMs = againMs || Infinity;
         try {
-          const value = await ask<T>(path, query, signal);
-          setLoaded({ value, at: Date.now(), error: undefined, question });
-          if (againMs === 0) return;
+          const value = await ask<T>(path, query, over.signal);
+          setLoaded({ value, at: Date.now(), error: undefined, cause: asked, question });
         } catch (error) {
-          if (signal.aborted) return;
+          if (over.signal.aborted) return;
+          pauseMs = againMs || retryMs;
           setLoaded((before) => ({
             ...(before?.question === question ? before : unloaded),
             error: reasonOf(error),
             question,
           }));
         }
-        await pause(document.hidden ? hiddenMs : againMs || retryMs, signal);
+        await pause(document.hidden ? Math.max(pauseMs, hiddenMs) : pauseMs, pausing.signal);
       }
     };
     void load();
-    return () => over.abort();
-  }, [question, againMs, cause]);
+    return () => {
+      over.abort();
+      latest.current.pausing.abort();
+    };
+  }, [question, againMs]);
   return loaded?.question === question ? loaded : unloaded;
 }

@@ -1,8 +1,9 @@
 /** Formats instances as a table, with the reasons below each troubled one. */
 
-import { styleText } from 'node:util';
+import { stripVTControlCharacters, styleText } from 'node:util';
 
 import { endpointOf } from '../../model/addresses/endpoint.ts';
+import { withoutLongGone } from '../../model/members/long-gone.ts';
 import { formatGoDuration } from '../../options/go-duration.ts';
 import { instanceStatusOf } from '../../model/services/service-summary.ts';
 import { changesText, formatAge } from '../../model/services/status-history.ts';
@@ -71,7 +72,10 @@ export function instancesText(
     ];
   });
   const usable = instances.filter(({ isUsable }) => isUsable).length;
-  return [header, ...lines, '', `${usable} of ${instances.length} instances usable\n`].join('\n');
+  const total = withoutLongGone(instances).length;
+  const gone = instances.length - total;
+  const uncounted = gone === 0 ? '' : `, not counting ${gone} whose node failed long ago`;
+  return [header, ...lines, '', `${usable} of ${total} instances usable${uncounted}\n`].join('\n');
 }
 
 /** Adds the age of the trouble to the first reason, if that is a failing check. */
@@ -182,7 +186,7 @@ function lastRunText(ranAt: number | undefined, now: number): string {
 
 function outputLines(check: FailingCheck, width: number): readonly string[] {
   if ('error' in check) return indented(`no output: ${check.error}`, 4, width);
-  const lines = check.output
+  const lines = stripVTControlCharacters(check.output)
     .split('\n')
     .flatMap((line) => indented(line.trimEnd().replaceAll('\t', ' '), 4, width));
   if (lines.length <= outputLinesMax) return lines;

@@ -46,10 +46,15 @@ export function conditionOf(
   return { service, level, ...(isPlanned && { isPlanned }), usable, total, trouble };
 }
 
-/** A comparator that sorts services by health level, worst first, and then by name. */
+/** A comparator that sorts services with faults first, then by health level, and then by name. */
 export function byCondition(a: ServiceCondition, b: ServiceCondition): number {
+  const byFault = Number(hasFault(b)) - Number(hasFault(a));
   const byLevel = serviceLevels.indexOf(a.level) - serviceLevels.indexOf(b.level);
-  return byLevel || (a.service < b.service ? -1 : 1);
+  return byFault || byLevel || (a.service < b.service ? -1 : 1);
+}
+
+function hasFault({ level, isPlanned }: ServiceCondition): boolean {
+  return level !== 'passing' && isPlanned !== true;
 }
 
 interface Ranked extends Summarised {

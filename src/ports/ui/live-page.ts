@@ -23,6 +23,8 @@ export class LivePage {
     response.writeHead(200, {
       'Content-Type': 'application/x-ndjson',
       'Cache-Control': 'no-store',
+      // Without this, nginx holds the updates back until its buffer is full.
+      'X-Accel-Buffering': 'no',
       ...(isCompressed && { 'Content-Encoding': 'gzip' }),
     });
     if (isCompressed) {

@@ -1,5 +1,6 @@
 /** Caches the network coordinates of all nodes. All web pages share the cache, so the engine gets fewer requests. */
 
+import { FolkmootError } from '../../model/error.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';
 import type { UiSources } from './ui-sources.ts';
@@ -27,9 +28,14 @@ export class Places {
   }
 
   async #ask(): Promise<readonly ShownPlace[]> {
-    // The result is unused. The only purpose of this call is to throw a helpful error if coordinates are turned off.
-    await this.#node.coordinate();
-    const view = await internalsOf(this.#node).runtime.coordinates();
+    const { limits, commands, runtime } = internalsOf(this.#node);
+    if (!limits.coordinates) {
+      const option = limits.optionNames?.['coordinates'] ?? 'limits.coordinates';
+      const message = `The option ${option} has turned coordinates off.`;
+      throw new FolkmootError('ERR_OPTION', message, { option, value: false });
+    }
+    await commands.admit('read coordinates', undefined);
+    const view = await runtime.coordinates();
     return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));
   }
 }

@@ -155,7 +155,7 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
       'Free space (disk)',
       '99% full',
     ];
-    await expectView('services/api?q=99%25+api-1', 'critical', '1 of 2 passing', ...checks);
+    await expectView('services/api?q=99%25+api-1', 'critical', '1 of 2 ok', ...checks);
   });
 
   it('tells the instances of one node apart', async () => {

@@ -138,16 +138,8 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await page.goto(`${base}/ui/#/services`);
     await expectSeen(page, 'ill');
     await page.click('a[href="#/services/ill"]');
-    await expectSeen(
-      page,
-      'ill',
-      '0 of 1 instances usable',
-      'n2',
-      '0 of 1 passing',
-      '503',
-      hostile,
-    );
-    expect(await page.title()).toBe('(1) n1 – Folkmoot');
+    await expectSeen(page, 'ill', '0 of 1 instances usable', 'n2', '0 of 1 ok', '503', hostile);
+    expect(await page.title()).toBe('(1) ill – Services – n1 – Folkmoot');
   });
 
   it('is used with the keyboard alone', async () => {
@@ -158,10 +150,10 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
       }
       expect(await focused()).toBe(text);
     };
-    await tabTo('0 of 1 passing');
+    await tabTo('0 of 1 ok');
     await page.keyboard.press('Enter');
     await expectSoon(async () =>
-      expect(await heardOf(page)).toContain('button "0 of 1 passing", collapsed'),
+      expect(await heardOf(page)).toContain('button "0 of 1 ok", collapsed'),
     );
     await expectSoon(async () => expect(await textOf(page)).not.toContain('503'));
     await page.goto(`${base}/ui/#/nodes`);
@@ -278,7 +270,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await searchFor(page, 'nowhere');
     await expectSeen(page, 'No instance matches the search.');
     await searchFor(page, 'onerror');
-    await expectSeen(page, '0 of 1 passing', hostile);
+    await expectSeen(page, '0 of 1 ok', hostile);
   });
 
   it('says that the search leaves out the outputs of passing instances', async () => {
@@ -382,7 +374,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
       await (await createRegistry(doomed)).register('doomed', { port: 80, checks: [check] });
       await doomed.join([formatAddress(node.address)]);
       await page.goto(`${base}/ui/#/services/doomed`);
-      await expectSeen(page, '1 of 1 passing');
+      await expectSeen(page, '1 of 1 ok');
     } finally {
       await doomed.shutdown();
     }
