@@ -2,6 +2,7 @@
  * The cluster as the agent reported it. Unchanged objects keep their identity, so their rows are not rendered again.
  */
 
+import { placeOf } from '../src/model/services/place.ts';
 import type { PartitionCounts } from '../src/model/services/partition-status.ts';
 import { nameKey, nodeRecordService } from '../src/model/services/service.ts';
 import type {
@@ -11,7 +12,7 @@ import type {
   ShownNode,
   ShownStep,
 } from '../src/ports/ui/protocol.ts';
-import { placeOf, summaryOfNode, summaryOfService } from './summaries.ts';
+import { summaryOfNode, summaryOfService } from './summaries.ts';
 import type { NodeSummary, ServiceOverview } from './summaries.ts';
 
 type Instances = ReadonlyMap<string, ShownInstance>;

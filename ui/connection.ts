@@ -82,8 +82,8 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
   let retryMs = retryMsMin;
   while (!signal.aborted) {
     try {
-      const heard = (line: string): void => {
-        message(JSON.parse(line) as LiveMessage); // The agent and this page are of one version.
+      const heard = (news: LiveMessage): void => {
+        message(news);
         state({ kind: 'live' });
         retryMs = retryMsMin;
       };
@@ -119,7 +119,7 @@ type StreamEnd = 'ended' | 'hidden';
 
 async function readLines(
   signal: AbortSignal,
-  tell: (line: string) => void,
+  tell: (message: LiveMessage) => void,
   silent: () => void,
 ): Promise<StreamEnd> {
   const over = new AbortController();
@@ -153,8 +153,12 @@ async function readLines(
       }
       const lines = (rest + text).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) tell(line);
-      isAnswered = true;
+      for (const line of lines) {
+        const message = JSON.parse(line) as LiveMessage; // The agent and this page are of one version.
+        tell(message);
+        // The title of a hidden tab must count what the callers avoid too.
+        isAnswered = !message.isAsking;
+      }
       hide();
     }
   } catch (error) {

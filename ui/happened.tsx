@@ -1,10 +1,11 @@
-/** The history view: each status change with its cause, newest first. */
+/** The history view: each change of a member or of a service, with its cause, newest first. */
 
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
+import type { ServiceStep } from '../src/model/services/service-step.ts';
 import { historyMax } from '../src/ports/ui/protocol.ts';
-import type { ShownHistory, ShownStep } from '../src/ports/ui/protocol.ts';
+import type { ShownHistory, ShownServiceHistory, ShownStep } from '../src/ports/ui/protocol.ts';
 import {
   countText,
   HistoryStart,
@@ -22,30 +23,40 @@ import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
 
+/** A step of the services can still grow, so the page asks for them again in place of adding to them. */
+const againMs = 2_000;
+
+type AnyStep = ShownStep | ServiceStep;
+
 export function Happened({ cluster, route }: ViewProps): JSX.Element {
-  const node = route.query.get('node');
+  const of = route.query.get('service') ?? route.query.get('node');
   return (
     <>
       <div class="bar">
-        <h1 tabIndex={-1}>History{node !== null && ` of ${node}`}</h1>
-        <Search route={route} label="Search by node, status or words" />
+        <h1 tabIndex={-1}>History{of !== null && ` of ${of}`}</h1>
+        <Search route={route} label="Search by name, status or words" />
       </div>
       <Steps key={cluster.gaps} cluster={cluster} route={route} />
     </>
   );
 }
 
-/** Fetches the history once, and continues it with the live entries. After a gap in those, it must start anew. */
+/** Fetches the members' history once, and continues it with the live entries. After a gap in those, it must start anew. */
 function Steps({ cluster, route }: ViewProps): JSX.Element {
-  const node = route.query.get('node');
-  const loaded = useAnswer<ShownHistory>('steps', node === null ? {} : { node }, 0);
+  const [node, service] = [route.query.get('node'), route.query.get('service')];
+  const filter = { ...(node !== null && { node }), ...(service !== null && { service }) };
+  // No member has the empty name, so the history of a service lists none.
+  const member = service === null ? node : '';
+  const loaded = useAnswer<ShownHistory>('steps', member === null ? {} : { node: member }, 0);
+  const ofServices = useAnswer<ShownServiceHistory>('changes', filter, againMs);
   const { value } = loaded;
   const fetched = value?.steps ?? [];
   const last = fetched.at(-1)?.index ?? 0;
-  const live = cluster.steps.filter(({ index, name }) => index > last && name === (node ?? name));
+  const live = cluster.steps.filter(({ index, name }) => index > last && name === (member ?? name));
+  const all: AnyStep[] = [...fetched, ...live, ...(ofServices.value?.steps ?? [])];
   const now = cluster.now();
   const words = wordsOf(route);
-  const found = search([...fetched, ...live], words, ({ at, status, name, text }) =>
+  const found = search(all, words, ({ at, status, name, text }) =>
     [whenText(at, now), status, name, text].join(' '),
   );
   const none = words.length === 0 ? 'No history entries. ' : 'No entry matches the search. ';
@@ -53,21 +64,25 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
     <>
       <ol class="steps">
         {found
+          .toSorted((a, b) => a.at - b.at)
           .slice(-rowsOf(route))
           .toReversed()
           .map((step) => (
-            <Step key={step.index} step={step} now={now} />
+            <Step key={`${'isOneService' in step} ${step.index}`} step={step} now={now} />
           ))}
       </ol>
       <More route={route} total={found.length} />
       <Progress loaded={loaded} of="the older entries" />
-      {value !== undefined && (
+      <Progress loaded={ofServices} of="the changes of services" />
+      {value !== undefined && ofServices.value !== undefined && (
         <p class="none">
           {found.length === 0 && none}
           {fetched.length === historyMax &&
             `Only the latest ${countText(historyMax)} entries are loaded. `}
           {/* A tab can still have live entries that a full journal has dropped. */}
           <HistoryStart at={Math.min(value.beginsAt, live[0]?.at ?? Infinity)} now={now} />
+          {ofServices.value.beginsAt !== undefined &&
+            ` That of the services begins at ${whenText(ofServices.value.beginsAt, now)}.`}
         </p>
       )}
     </>
@@ -75,26 +90,32 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
 }
 
 interface StepProps {
-  readonly step: ShownStep;
+  readonly step: AnyStep;
   readonly now: number;
 }
 
 function Step({ step, now }: StepProps): JSX.Element {
+  const { at, name, status, text } = step;
   const today = new Date(now).toDateString();
   // Preact skips diffing when it gets the same element again.
-  return useMemo(() => {
-    const { at, name, status, text } = step;
-    return (
+  return useMemo(
+    () => (
       <li>
         <a href={linkTo(['nodes'], { at: String(at) })} title="The nodes at this time">
           <When at={at} now={now} />
         </a>
         <Mark is={status} />
-        <a class="name" href={linkTo(['nodes', name])}>
+        <a class="name" href={linkTo(pathOf(step))}>
           {name}
         </a>
         <p>{text}</p>
       </li>
-    );
-  }, [step, today]);
+    ),
+    [at, name, status, text, today],
+  );
+}
+
+function pathOf(step: AnyStep): readonly string[] {
+  if (!('isOneService' in step)) return ['nodes', step.name];
+  return step.isOneService ? ['services', step.name] : ['services'];
 }

@@ -3,6 +3,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
+import { placeOf } from '../src/model/services/place.ts';
+import { avoidanceText } from '../src/model/services/avoidance.ts';
 import { instanceStatusOf, troubleOf } from '../src/model/services/service-summary.ts';
 import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts';
 import type { OutputsAnswer } from '../src/model/services/status-history.ts';
@@ -11,7 +13,6 @@ import type { ShownCluster } from './cluster.ts';
 import { checkText, LastResults, Outputs, withoutColours } from './outputs.tsx';
 import { Mark, Tags } from './parts.tsx';
 import { linkTo } from './route.ts';
-import { placeOf } from './summaries.ts';
 import { unloaded } from './use-answer.ts';
 import type { Loaded } from './use-answer.ts';
 
@@ -45,6 +46,7 @@ export function rowText(
     instanceStatusOf(instance),
     ageText(instance, answers?.get(placeOf(instance)), cluster),
     instance.maintenanceReason || instance.nodeMaintenanceReason,
+    callersText(instance, cluster),
     node,
     id,
     address,
@@ -61,6 +63,10 @@ export function rowText(
       .flatMap((one) => answers?.get(placeOf(one))?.value?.outputs ?? [])
       .map(({ kind, output }) => `${kind} ${withoutColours(output)}`),
   ].join(' ');
+}
+
+function callersText({ avoidance }: ShownInstance, cluster: ShownCluster): string {
+  return avoidance === undefined ? '' : avoidanceText(avoidance, cluster.now());
 }
 
 /** Says how long a troubled instance has had its status. Returns `''` if that is unknown. */
@@ -101,6 +107,7 @@ export function InstanceRows({
   const [, ofNode] = checked;
   const [own = unloaded, nodes = unloaded] = checked.map((one) => answers.get(placeOf(one)));
   const age = ageText(instance, own, cluster);
+  const callers = callersText(instance, cluster);
   const outputsOf = (one: ShownInstance, loaded: Loaded<OutputsAnswer>): JSX.Element =>
     instance.nodeStatus === 'failed' ? (
       <LastResults instance={one} />
@@ -113,9 +120,10 @@ export function InstanceRows({
       <>
         <tr class={isOpen ? 'open' : ''}>
           <td class="status">
-            <Mark is={instanceStatusOf(instance)} />
+            <InstanceMark instance={instance} />
             {age && <div class="also age">{age}</div>}
             {reason && <div class="also reason">{reason}</div>}
+            {callers && <div class="also reason">{callers}</div>}
           </td>
           <th scope="row">
             <a href={linkTo(['nodes', node])}>{node}</a>
@@ -146,7 +154,15 @@ export function InstanceRows({
         )}
       </>
     ),
-    [instance, ofNode, own, nodes, age, isOpen],
+    [instance, ofNode, own, nodes, age, callers, isOpen],
+  );
+}
+
+/** A passing instance that callers avoid must not look well. */
+export function InstanceMark({ instance }: Pick<InstanceProps, 'instance'>): JSX.Element {
+  const status = instanceStatusOf(instance);
+  return (
+    <Mark is={status} like={status === 'passing' && instance.avoidance ? 'warning' : status} />
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact';
 
+import { placeOf } from '../src/model/services/place.ts';
 import {
   instanceStatusOf,
   troubleOf,
@@ -9,6 +10,7 @@ import {
 } from '../src/model/services/service-summary.ts';
 import type { ShownInstance, ShownReasons } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
+import { InstanceMark } from './instance-rows.tsx';
 import { LastResults, Outputs, useOutputs } from './outputs.tsx';
 import {
   HistoryStart,
@@ -17,6 +19,7 @@ import {
   Rows,
   search,
   Search,
+  Since,
   Tags,
   When,
   wordsOf,
@@ -24,7 +27,7 @@ import {
 import { linkTo } from './route.ts';
 import { tagText } from './nodes.tsx';
 import type { ViewProps } from './services.tsx';
-import { checkTone, placeOf } from './summaries.ts';
+import { checkTone } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
 
 export function Node({ cluster, route }: ViewProps): JSX.Element {
@@ -38,7 +41,7 @@ export function Node({ cluster, route }: ViewProps): JSX.Element {
         {node !== undefined && (
           <p class="sum">
             <Mark is={node.status} like={checkTone(node, own)} /> since{' '}
-            <When at={node.since} now={cluster.now()} />, {node.address}{' '}
+            <Since node={node} now={cluster.now()} />, {node.address}{' '}
             <Tags tags={node.tags.map(tagText)} />
           </p>
         )}
@@ -90,7 +93,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
         row={(instance) => (
           <tr key={`${instance.service} ${placeOf(instance)}`}>
             <td class="status">
-              <Mark is={instanceStatusOf(instance)} />
+              <InstanceMark instance={instance} />
             </td>
             <th scope="row">
               <a href={linkTo(['services', instance.service])}>{instance.service}</a>

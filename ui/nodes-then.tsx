@@ -12,8 +12,9 @@ import {
   Rows,
   search,
   Search,
+  Since,
+  sinceText,
   When,
-  whenText,
   wordsOf,
 } from './parts.tsx';
 import { linkTo, linkWith } from './route.ts';
@@ -76,8 +77,8 @@ function Table({
     return present.since > at ? `${status} again` : undefined;
   };
   const found = search(nodes, wordsOf(route), (node) => {
-    const { status, name, address, since } = node;
-    return [status, name, address, whenText(since, now), changeOf(node) ?? 'same'].join(' ');
+    const { status, name, address } = node;
+    return [status, name, address, sinceText(node, now), changeOf(node) ?? 'same'].join(' ');
   });
   const changed = nodes.filter((node) => changeOf(node) !== undefined).length;
   const known = new Set(nodes.map(({ name }) => name));
@@ -96,7 +97,7 @@ function Table({
         caption="Nodes at that time, the worst first"
         none="No node matches the search."
         row={(node) => {
-          const { name, address, status, since } = node;
+          const { name, address, status } = node;
           const change = changeOf(node);
           return (
             <tr key={name}>
@@ -108,7 +109,7 @@ function Table({
               </th>
               <td class="address">{address}</td>
               <td class="since">
-                <When at={since} now={cluster.now()} />
+                <Since node={node} now={now} />
               </td>
               <td class="now">
                 {change === undefined ? (
@@ -158,7 +159,8 @@ export function TimeInput({ route, at, label }: TimeInputProps): JSX.Element {
     event.preventDefault();
     const typed = Date.parse(input.current?.value ?? '');
     // Every view shows whole seconds, so a typed time includes all that happened within its second.
-    location.hash = linkWith(route, 'at', String(typed + 999));
+    const isUnchanged = typed === Date.parse(localText(at));
+    location.hash = linkWith(route, 'at', String(isUnchanged ? at : typed + 999));
   };
   // Without `max`, the year takes six digits before the cursor moves on.
   return (

@@ -4,7 +4,7 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
 import { NodesThen, TimeInput } from './nodes-then.tsx';
-import { Mark, Rows, search, Search, Tags, When, whenText, wordsOf } from './parts.tsx';
+import { Mark, Rows, search, Search, Since, sinceText, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { worstNodeFirst } from './summaries.ts';
@@ -21,14 +21,18 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const all = cluster.nodeSummaries();
   const now = cluster.now();
-  const found = search(
-    all,
-    words,
-    ({ node: { status, name, address, since, tags }, services, trouble }) =>
-      [status, name, address, whenText(since, now), services, trouble, ...tags.map(tagText)].join(
-        ' ',
-      ),
-  );
+  const found = search(all, words, ({ node, services, trouble }) => {
+    const { status, name, address, tags } = node;
+    return [
+      status,
+      name,
+      address,
+      sinceText(node, now),
+      services,
+      trouble,
+      ...tags.map(tagText),
+    ].join(' ');
+  });
   const [openedAt] = useState(now);
   return (
     <>
@@ -62,7 +66,7 @@ function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
   const today = new Date(now).toDateString();
   return useMemo(() => {
     const { node, services, trouble, tone } = summary;
-    const { name, address, status, since, tags } = node;
+    const { name, address, status, tags } = node;
     return (
       <tr>
         <td class="status">
@@ -73,7 +77,7 @@ function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
         </th>
         <td class="address">{address}</td>
         <td class="since">
-          <When at={since} now={now} />
+          <Since node={node} now={now} />
         </td>
         <td class="services">{services}</td>
         <td class="trouble">{trouble}</td>

@@ -2,6 +2,7 @@
 
 import type { JSX } from 'preact';
 
+import { placeOf } from '../src/model/services/place.ts';
 import { countsText, troublesOf } from '../src/model/services/partition-status.ts';
 import type {
   PartitionCounts,
@@ -12,7 +13,6 @@ import type {
 import { countText, Mark, Progress, Rows, search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { PageRoute } from './route.ts';
-import { placeOf } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
 
 interface PartitionsProps {

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 
+import type { NodeThen } from '../src/ports/ui/protocol.ts';
 import { replaceQuery } from './navigation.ts';
 import type { PageRoute } from './route.ts';
 import type { Loaded } from './use-answer.ts';
@@ -206,6 +207,31 @@ export function When({ at, now }: { readonly at: number; readonly now: number })
       {whenText(at, now)}
     </time>
   );
+}
+
+/** Shows since when a node has had its status. */
+export function Since({
+  node,
+  now,
+}: {
+  readonly node: NodeThen;
+  readonly now: number;
+}): JSX.Element {
+  return (
+    <>
+      <When at={node.since} now={now} />
+      {earlierText(node)}
+    </>
+  );
+}
+
+/** The text that {@link Since} shows. */
+export function sinceText(node: NodeThen, now: number): string {
+  return whenText(node.since, now) + earlierText(node);
+}
+
+function earlierText({ isFirstSight }: NodeThen): string {
+  return isFirstSight ? ' or earlier' : '';
 }
 
 /** The text that {@link When} shows. */

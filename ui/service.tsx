@@ -3,6 +3,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+import { placeOf } from '../src/model/services/place.ts';
 import { nameKey } from '../src/model/services/service.ts';
 import { instanceStatusOf, worstInstanceFirst } from '../src/model/services/service-summary.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
@@ -12,9 +13,9 @@ import type { Answers } from './instance-rows.tsx';
 import { useOutputs } from './outputs.tsx';
 import { Partitions } from './partitions.tsx';
 import { countText, More, Rows, rowsOf, search, Search, wordsOf } from './parts.tsx';
+import { linkTo } from './route.ts';
 import { usableText } from './services.tsx';
 import type { ViewProps } from './services.tsx';
-import { placeOf } from './summaries.ts';
 
 export function Service({ cluster, route }: ViewProps): JSX.Element {
   const [, service = ''] = route.path;
@@ -52,6 +53,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
               `, not counting ${countText(all.length - summary.total)} whose node failed long ago`}
           </p>
         )}
+        <a href={linkTo(['history'], { service })}>What happened to it</a>
         <Search route={route} label="Search by node, tag or status" />
       </div>
       <Rows

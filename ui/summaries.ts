@@ -130,8 +130,3 @@ function rankOf({ node: { status }, critical = 0, hasFault, trouble = '' }: Rank
   const worst = [status === 'failed', critical > 0, status === 'suspect', hasFault, isPlanned];
   return [...worst, status === 'alive', true].indexOf(true);
 }
-
-/** Returns a key that identifies an instance within its service. */
-export function placeOf({ node, id }: Pick<ShownInstance, 'node' | 'id'>): string {
-  return JSON.stringify([node, id]);
-}

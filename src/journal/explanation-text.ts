@@ -15,17 +15,25 @@ export function explanationText(reasons: Reasons, now: number): string {
   return lines.join('\n');
 }
 
-/** Names the member that knows the reason for a failure, if that is another one. Gossip carries only the verdict. */
-export function referrals({
-  name,
-  observer,
-  chain,
-}: Pick<Reasons, 'name' | 'observer' | 'chain'>): string[] {
+/**
+ * Says what is known of the reason for a failure that another member has declared. Gossip carries only the verdict, and
+ * that member may be gone by now.
+ */
+export function referrals({ observer, chain }: Pick<Reasons, 'observer' | 'chain'>): string[] {
   const facts = chain.flatMap(({ entries }) => entries.map(({ fact }) => fact));
   const verdict = facts.findLast((fact) => fact.kind === 'node-failed');
   if (verdict?.cause.kind !== 'gossip' || verdict.from === '' || verdict.from === observer)
     return [];
-  return [`${verdict.from} knows the reason: ask it why ${name} has failed, or read its log.`];
+  const suspicion = facts.findLast(
+    ({ kind }) => kind === 'node-suspected' || kind === 'node-refuted',
+  );
+  const cause =
+    verdict.cause.wasRefused === true
+      ? 'Its port refuses connections, so its process is gone.'
+      : suspicion?.kind === 'node-suspected'
+        ? 'It did not refute the suspicion in time.'
+        : 'No suspicion came first, so probably its process is gone.';
+  return [`${cause} The log of ${verdict.from} has the details.`];
 }
 
 function headline({ name, observer, status, since }: Reasons, now: number): string {

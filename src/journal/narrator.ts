@@ -39,6 +39,7 @@ export class Narrator {
   #confirmations = 0;
   #since: number | undefined;
   #wasListed: boolean;
+  #isFirstSight = false;
 
   constructor(name: string, { before, observer, book }: NarratorOptions) {
     this.#name = name;
@@ -68,6 +69,11 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
+  /** Whether {@link since} is the time of the push/pull that first listed the node. That tells nothing of its age. */
+  get isFirstSight(): boolean {
+    return this.#isFirstSight;
+  }
+
   /** Adds a journal entry to the history. If the previous entry caused this entry, the two entries form one step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
@@ -76,7 +82,10 @@ export class Narrator {
     evolve(this.#members, fact);
     const after = this.#members.get(this.#name);
     this.#wasListed ||= after !== undefined && isListed(after);
-    if (this.status !== statusBefore) this.#since = fact.at;
+    if (this.status !== statusBefore) {
+      this.#since = fact.at;
+      this.#isFirstSight = statusBefore === 'unknown' && fact.cause.kind === 'push-pull';
+    }
     const result = this.#continue(entry) ?? this.#begin(entry, before);
     this.#count(fact);
     return result;

@@ -122,7 +122,11 @@ function joinedText(
   if (cause.kind === 'command') return `${observer} was started.`;
   const heard = heardText(cause, setting);
   if (before === undefined || before.memberState === 'none') {
-    return `It joined at ${formatAddress(fact.address)}${heard}.`;
+    const place = `at ${formatAddress(fact.address)}${heard}`;
+    // A push/pull lists all members, also those that joined long before this node started.
+    return cause.kind === 'push-pull'
+      ? `${observer} learned of it ${place}.`
+      : `It joined ${place}.`;
   }
   const gone = before.memberState === 'left' ? 'left' : 'failed';
   const moved = sameAddress(before, fact.address)

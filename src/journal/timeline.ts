@@ -68,6 +68,11 @@ export class Timeline {
     );
   }
 
+  /** Whether a member may have had its status before {@link sinceOf}, at which this node only learned of it. */
+  isFirstSight(name: string): boolean {
+    return this.#narrators.get(name)?.isFirstSight === true;
+  }
+
   /** Forgets the past. This clean-up limits memory use when a web page shows the timeline for months. */
   #dropPast(entries: readonly JournalEntry[]): void {
     this.#book.forgetPast();

@@ -5,6 +5,8 @@ import { stripVTControlCharacters, styleText } from 'node:util';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import { withoutLongGone } from '../../model/members/long-gone.ts';
 import { formatGoDuration } from '../../options/go-duration.ts';
+import { avoidanceOf, avoidanceText } from '../../model/services/avoidance.ts';
+import type { AvoidingCaller } from '../../model/services/avoidance.ts';
 import { instanceStatusOf } from '../../model/services/service-summary.ts';
 import { changesText, formatAge } from '../../model/services/status-history.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -21,6 +23,8 @@ export interface ExplainedInstance extends ServiceInstance {
   readonly trouble: string;
   /** When a troubled instance got its status, in Unix milliseconds. `null` if that is unknown. */
   readonly troubleSince: number | null;
+  /** The members whose clients avoid it now. */
+  readonly avoidedBy: readonly AvoidingCaller[];
   readonly failingChecks: readonly FailingCheck[];
   readonly failingNodeChecks: readonly FailingCheck[];
 }
@@ -145,9 +149,16 @@ function reasonLines(instance: ExplainedInstance, width: number, now: number): r
     ...stateReasons(instance).flatMap((reason) => indented(reason, 2, width)),
     ...instance.failingChecks.flatMap(ofCheck('check')),
     ...instance.failingNodeChecks.flatMap(ofCheck('node check')),
+    ...indented(callersText(instance, now), 2, width),
   ];
   // The owner reports no failing check if it has just recovered, and gossip has not brought that yet.
   return lines.length > 0 ? lines : indented(instance.trouble, 2, width);
+}
+
+function callersText(instance: ExplainedInstance, now: number): string {
+  if (instance.avoidedBy.length === 0) return '';
+  const text = avoidanceText(avoidanceOf(instance.avoidedBy), now);
+  return instanceStatusOf(instance) === 'passing' ? `passing, but ${text}` : text;
 }
 
 function stateReasons(instance: ServiceInstance): readonly string[] {

@@ -1,5 +1,8 @@
 /** `folkmoot instances`: lists the instances of a service, and says why each troubled one is so. */
 
+import { avoidancesOf } from '../../model/services/avoidance.ts';
+import { placeOf } from '../../model/services/place.ts';
+import type { ServiceStep } from '../../model/services/service-step.ts';
 import { isOfNode } from '../../model/services/service-node-check.ts';
 import { troubleOf, worstInstanceFirst } from '../../model/services/service-summary.ts';
 import { nodeRecordService } from '../../model/services/service.ts';
@@ -8,8 +11,9 @@ import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-comman
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
-import { demandFormat, formatOption } from './flags.ts';
+import { booleanOption, demandFormat, formatOption } from './flags.ts';
 import { fetchTroubles } from './instances-checks.ts';
+import { historyText } from './instances-history.ts';
 import { instancesText } from './instances-view.ts';
 import type { ExplainedInstance } from './instances-view.ts';
 import { json, ownFailure } from './own.ts';
@@ -19,42 +23,71 @@ import type { SubcommandSpec } from './subcommand.ts';
 import { serviceNames, unknownText } from './unknown-service.ts';
 import { interrupted, withAgent } from './with-agent.ts';
 
-export const instancesSubcommand: SubcommandSpec<{ readonly format: string }> = {
+interface InstancesFlags {
+  readonly format: string;
+  readonly history: boolean;
+}
+
+interface Question {
+  readonly service: string;
+  readonly format: 'text' | 'json';
+}
+
+export const instancesSubcommand: SubcommandSpec<InstancesFlags> = {
   name: 'instances',
   summary: 'List the instances of a service, and show why any of them is out.',
   usage: '[flags] <service>',
   failure: 'the service has no instance, healthy or not',
   details:
-    'Troubled instances come first, each with how long it has had its status, and with the output of its failing checks, its reason for maintenance, or its failed member.',
+    'Troubled instances come first, each with how long it has had its status, and with the output of its failing checks, its reason for maintenance, its failed member, or the callers that avoid it.',
   examples: [
     ['folkmoot instances web', 'all instances of web'],
+    ['folkmoot instances -history web', 'when they came, turned critical, recovered or went'],
     [
       "folkmoot instances -format=json web | jq '.[] | select(.isUsable | not)'",
       'the instances that are out, with the whole output of their checks',
     ],
   ],
-  options: [formatOption()],
+  options: [
+    booleanOption('--history', 'list what has happened to the instances, oldest first'),
+    formatOption(),
+  ],
   isRemote: true,
   run: async (context, { positionals, flags }) => {
     const [service = '', ...more] = positionals;
     if (service === '') return misuse(context, 'instances', 'A service must be named.');
     if (more.length > 0) return misuse(context, 'instances', 'One service at a time.');
     const format = demandFormat(flags.format);
+    const show = flags.history ? showHistory : showInstances;
     return withAgent(context, { isOwn: true }, (client) =>
       show(context, client, { service, format }).catch((error) => ownFailure(context, error)),
     );
   },
 };
 
-async function show(
+async function showHistory(
   context: CommandContext,
   client: RpcClient,
-  { service, format }: { readonly service: string; readonly format: 'text' | 'json' },
+  { service, format }: Question,
 ): Promise<number> {
-  const answer = await client.ask('folkmoot-instances', { services: [service, nodeRecordService] });
-  const { instances: records, outdated, failed } = answer as InstancesAnswer; // The agent sends this type.
-  const failedSince = new Map(failed.map(([node, ageMs]) => [node, Date.now() - ageMs]));
-  const instances = await explained(context, records, failedSince);
+  const answer = await client.ask('folkmoot-history', { service });
+  const steps = answer as readonly ServiceStep[]; // The agent sends this type.
+  const entries = steps.map(({ at, status, text }) => ({ at, status, text }));
+  context.out(format === 'json' ? json(entries) : historyText(service, steps));
+  return 0;
+}
+
+async function showInstances(
+  context: CommandContext,
+  client: RpcClient,
+  { service, format }: Question,
+): Promise<number> {
+  const answer = await client.ask('folkmoot-instances', {
+    services: [service, nodeRecordService],
+    avoided: true,
+  });
+  const { outdated, ...listed } = answer as InstancesAnswer; // The agent sends this type.
+  const instances = await explained(context, listed);
   if (context.signal.aborted) return interrupted;
   if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
   if (format === 'json') context.out(json(instances));
@@ -67,13 +100,17 @@ async function show(
 /** `records` holds the service's instances, and the records in which nodes publish their own checks. */
 async function explained(
   context: CommandContext,
-  records: readonly ServiceInstance[],
-  failedSince: ReadonlyMap<string, number>,
+  { instances: records, failed, avoided = [] }: Omit<InstancesAnswer, 'outdated'>,
 ): Promise<readonly ExplainedInstance[]> {
+  const failedSince = new Map(failed.map(([node, ageMs]) => [node, Date.now() - ageMs]));
+  const callers = new Map(avoided.map((one) => [placeOf(one), one.callers]));
+  const avoidances = avoidancesOf(avoided);
+  const withAvoidance = (one: ServiceInstance) =>
+    avoidances.size === 0 ? one : { ...one, avoidance: avoidances.get(placeOf(one)) };
   const instances = records
     .filter(({ service }) => service !== nodeRecordService)
     .map((one) => ({ ...one, checks: one.checks.filter((check) => !isOfNode(check)) }))
-    .toSorted(worstInstanceFirst);
+    .toSorted((a, b) => worstInstanceFirst(withAvoidance(a), withAvoidance(b)));
   const owners = new Set(instances.map(({ node }) => node));
   const nodeRecords = records.filter(
     ({ service, node, status }) =>
@@ -84,7 +121,8 @@ async function explained(
   const all = instances.map((instance) => ({
     ...instance,
     isUsable: isHealthy(instance),
-    trouble: troubleOf(instance),
+    trouble: troubleOf(withAvoidance(instance)),
+    avoidedBy: callers.get(placeOf(instance)) ?? [],
     troubleSince: troubles.get(instance)?.since ?? failedSince.get(instance.node) ?? null,
     failingChecks: troubles.get(instance)?.checks ?? [],
     failingNodeChecks: ofNodes.get(instance.node) ?? [],

@@ -2,6 +2,7 @@
 
 import { styleText } from 'node:util';
 
+import { avoidanceText } from '../../model/services/avoidance.ts';
 import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
@@ -28,7 +29,7 @@ const stepsMax = 12;
 const stepLinesMax = 4;
 /** Maximum length of a name when the output goes to a terminal. The limit leaves room for the rest of the line. */
 const nameMax = 30;
-/** Fractions of the window's height: one for unhealthy members, one for the event history. Services get the rest. */
+/** Fractions of the window's height: one for each list of troubles, one for the event history. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 
@@ -45,20 +46,27 @@ export function topText(record: TopRecord, { colour, window, wrapAt }: TopViewOp
   const look = { paint, width, fit };
   const head = headOf(record).map((line) => fit(printable(line), 2));
   const ill = illLines(record, look);
+  const avoided = avoidedLines(record, look);
   const services = serviceLines(record, look);
   const history = stepsLines(record, look);
-  const sections = [ill, services, history].filter((lines) => lines.length > 0);
+  const sections = [ill, avoided, services, history].filter((lines) => lines.length > 0);
   // Each section needs two extra lines: a title and a blank line. The last line of the window stays empty.
   const freeRows = Math.max(0, rows - 1 - head.length - 2 * sections.length);
   const illRows = Math.min(ill.length, Math.ceil(freeRows * illShare));
   const historyMin = Math.min(history.length, Math.floor(freeRows * historyShare));
-  const servicesRows = Math.min(services.length, freeRows - illRows - historyMin);
-  const historyRows = Math.min(history.length, freeRows - illRows - servicesRows);
+  const avoidedRows = Math.min(avoided.length, Math.floor(freeRows * illShare));
+  const restRows = freeRows - illRows - avoidedRows;
+  const servicesRows = Math.min(services.length, restRows - historyMin);
+  const historyRows = Math.min(history.length, restRows - servicesRows);
   const { failed, suspect } = record.members;
   const shown: readonly Section[] = [
     {
       title: titled('Members in trouble', illRows, failed + suspect),
       lines: ill.slice(0, illRows),
+    },
+    {
+      title: titled('Instances that callers avoid', avoidedRows, record.avoidedCount ?? 0),
+      lines: avoided.slice(0, avoidedRows),
     },
     {
       title: titled('Services', servicesRows, sum(record.services)),
@@ -107,6 +115,19 @@ function illLines({ ill, now }: TopRecord, look: Look): readonly string[] {
   return table(rows, look);
 }
 
+function avoidedLines({ avoided = [], now }: TopRecord, look: Look): readonly string[] {
+  const rows = avoided.map((one) => [
+    nameText(one.id, look.width),
+    nameText(one.node, look.width),
+    printable(avoidanceText(one, now)),
+  ]);
+  return table(
+    rows,
+    look,
+    rows.map(() => 'warning'),
+  );
+}
+
 function serviceLines({ worst }: TopRecord, look: Look): readonly string[] {
   const rows = worst.map(({ level, service, usable, total, trouble }) => [
     level,
@@ -127,7 +148,7 @@ function table(
   const lines = rows.length === 0 ? [] : columns(rows).split('\n');
   return lines.map((line, index) => {
     const [status = ''] = rows[index] ?? [];
-    return fit(line.trimEnd(), 2).replace(status, paint(status, kinds[index] ?? status));
+    return fit(line.trimEnd(), 2).replace(status, () => paint(status, kinds[index] ?? status));
   });
 }
 
@@ -171,6 +192,7 @@ const styles: Readonly<Record<string, 'bold' | 'green' | 'yellow' | 'red' | 'gra
   degraded: 'yellow',
   suspect: 'yellow',
   down: 'red',
+  critical: 'red',
   failed: 'red',
   planned: 'gray',
   leaving: 'gray',

@@ -37,7 +37,7 @@ export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
           return isStopped ? 0 : fail(context, 'The agent has left or ended.');
         }
         const colour = terminal?.colour === true;
-        const record = await firstValueFrom(record$);
+        const record = await firstValueFrom(record$.pipe(filter(({ isAsking }) => !isAsking)));
         out(`${topText(record, { colour, wrapAt: terminal?.columns() })}\n`);
         return 0;
       } catch (error) {

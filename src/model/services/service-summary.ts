@@ -1,7 +1,8 @@
 /** Summarises the health of a service in one line, for the web page and the command line. */
 
 import { withoutLongGone } from '../members/long-gone.ts';
-import type { ServiceRecord } from './service.ts';
+import type { Avoidance } from './avoidance.ts';
+import type { CheckStatus, ServiceRecord } from './service.ts';
 
 /** The fields of an instance that the summary uses. */
 export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
@@ -12,6 +13,8 @@ export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly nodeMaintenanceReason?: string | undefined;
   readonly isStale?: boolean;
   readonly isLongGone?: boolean | undefined;
+  /** Present if callers avoid the instance. */
+  readonly avoidance?: Avoidance | undefined;
 }
 
 /** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are usable. */
@@ -59,22 +62,36 @@ function hasFault({ level, isPlanned }: ServiceCondition): boolean {
 
 interface Ranked extends Summarised {
   readonly id: string;
-  readonly status: string;
+  readonly status: CheckStatus;
 }
 
+type InstanceStatus = CheckStatus | 'failed' | 'maintenance' | 'draining';
+
 /** Summarises the state of an instance in one word. */
-export function instanceStatusOf({ nodeStatus, mode, status }: Ranked): string {
+export function instanceStatusOf({ nodeStatus, mode, status }: Ranked): InstanceStatus {
   if (nodeStatus === 'failed') return 'failed';
   return mode === 'serving' ? status : mode;
 }
 
-const statusOrder = ['failed', 'critical', 'warning', 'maintenance', 'draining', 'passing'];
+const statusOrder = [
+  'failed',
+  'critical',
+  'warning',
+  'avoided',
+  'maintenance',
+  'draining',
+  'passing',
+];
+
+function statusRank(instance: Ranked): number {
+  const status = instanceStatusOf(instance);
+  return statusOrder.indexOf(status === 'passing' && instance.avoidance ? 'avoided' : status);
+}
 
 /** A comparator that sorts instances by status, node and id. Those of members that failed long ago come last. */
 export function worstInstanceFirst(a: Ranked, b: Ranked): number {
   const byAge = Number(a.isLongGone === true) - Number(b.isLongGone === true);
-  const byStatus =
-    statusOrder.indexOf(instanceStatusOf(a)) - statusOrder.indexOf(instanceStatusOf(b));
+  const byStatus = statusRank(a) - statusRank(b);
   const isBefore = a.node === b.node ? a.id < b.id : a.node < b.node;
   return byAge || byStatus || (isBefore ? -1 : 1);
 }
@@ -97,7 +114,8 @@ export function troubleOf(instance: Summarised): string {
   }
   if (nodeHealth !== undefined) return `node check ${nodeHealth}`;
   if (nodeStatus === 'alive' && instance.isStale === true) return 'not confirmed';
-  return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
+  if (nodeStatus !== 'alive') return `node ${nodeStatus}`;
+  return instance.avoidance === undefined ? '' : `passing, but ${instance.avoidance.text}`;
 }
 
 /** Lists the worst few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */

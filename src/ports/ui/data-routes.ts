@@ -4,9 +4,16 @@ import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
 import { withoutHealthText } from '../../model/checks/health-text.ts';
 import type { OutputsAnswer } from '../../model/services/status-history.ts';
+import { serviceStepsMax } from '../../model/services/service-step.ts';
 import { Places } from './places.ts';
 import { historyMax } from './protocol.ts';
-import type { NodeThen, ShownHistory, ShownReasons, ShownThen } from './protocol.ts';
+import type {
+  NodeThen,
+  ShownHistory,
+  ShownReasons,
+  ShownServiceHistory,
+  ShownThen,
+} from './protocol.ts';
 import { shownNode } from './shown.ts';
 import type { UiSources } from './ui-sources.ts';
 
@@ -19,6 +26,7 @@ export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
     ['outputs', (query, isStranger) => outputsOf(query, isStranger, sources)],
     ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
     ['steps', async (query) => historyOf(query.get('node'), sources)],
+    ['changes', async (query) => serviceHistoryOf(query, sources)],
     ['then', async (query) => clusterAt(Number(query.get('time')), sources)],
     [
       'partitions',
@@ -43,9 +51,10 @@ async function outputsOf(
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   const reasons = node.why(name);
   const { chain, gaps, refutedBefore } = reasons;
+  const suspicions = refutedBefore === 1 ? 'suspicion' : 'suspicions';
   const remarks = [
     ...referrals(reasons),
-    ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier suspicions.`] : []),
+    ...(refutedBefore > 0 ? [`It refuted ${refutedBefore} earlier ${suspicions}.`] : []),
     ...(gaps.includes('dropped') ? ['Earlier steps are no longer in the journal.'] : []),
   ];
   return {
@@ -62,6 +71,13 @@ function historyOf(name: string | null, { node }: UiSources): ShownHistory {
     beginsAt: journalStart(node),
     steps: steps.filter((step) => name === null || step.name === name).slice(-historyMax),
   };
+}
+
+function serviceHistoryOf(query: URLSearchParams, { registry }: UiSources): ShownServiceHistory {
+  const [service, node] = [query.get('service') ?? undefined, query.get('node') ?? undefined];
+  const steps = registry.history.timeline({ service, node, max: serviceStepsMax }).read();
+  const isCut = steps.length === serviceStepsMax;
+  return { steps, beginsAt: isCut ? steps[0]?.at : registry.history.beginsAt };
 }
 
 function clusterAt(time: number, sources: UiSources): ShownThen {

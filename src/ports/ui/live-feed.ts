@@ -54,6 +54,7 @@ export class LiveFeed {
       internalsOf(node).feed.members$.pipe(tap((name) => picture.touchNode(name))),
       registry.changed$.pipe(tap((services) => picture.touchServices(services))),
       registry.freeze$,
+      registry.callers.avoided$.pipe(tap((avoided) => picture.setAvoided(avoided))),
     );
     const due$ = merge(changed$.pipe(auditTime(gatherMs)), interval(beatMs));
     const pacer = new Pacer();

@@ -1,6 +1,9 @@
 /** The cluster as the web page shows it: the full state, and the changes since the last message. */
 
 import { Timeline } from '../../journal/timeline.ts';
+import { avoidancesOf } from '../../model/services/avoidance.ts';
+import { placeOf } from '../../model/services/place.ts';
+import type { AvoidedInstance } from '../../model/services/avoidance.ts';
 import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
 import { release } from '../../model/release.ts';
 import { nameKey, nodeRecordService } from '../../model/services/service.ts';
@@ -21,7 +24,7 @@ import { keyOf, shownInstance, shownNode } from './shown.ts';
 
 export interface PictureSources {
   readonly node: Pick<FolkmootNode, 'name' | 'members' | 'journal'>;
-  readonly registry: Pick<ServiceRegistry, 'listed' | 'services' | 'freeze'>;
+  readonly registry: Pick<ServiceRegistry, 'listed' | 'offeredBy' | 'services' | 'freeze'>;
   readonly datacenter: string;
   /** Milliseconds since the Unix epoch. */
   readonly now: () => number;
@@ -42,6 +45,9 @@ export class Picture {
 
   readonly #timeline: Timeline;
   #latest: readonly ShownStep[];
+  /** `undefined` until the callers have had the time to answer. */
+  #avoided: readonly AvoidedInstance[] | undefined;
+  #avoidances = avoidancesOf([]);
 
   constructor(sources: PictureSources) {
     this.#sources = sources;
@@ -63,12 +69,26 @@ export class Picture {
   touchServices(services: ServiceChanges): void {
     for (const [service, changes] of services) {
       for (const change of changes) {
-        const { node, id, meta } = (change.now ?? change.before) as ServiceInstance;
-        this.#touchedInstances.set(JSON.stringify([service, node, id]), change);
+        const { meta } = (change.now ?? change.before) as ServiceInstance;
+        this.#touchInstance(service, change);
         if (partitionsMetaKey in meta || this.#partitioned.has(service))
           this.#touchedServices.add(service);
       }
     }
+  }
+
+  /** Takes the latest answers of the callers. The instances that they name, or named before, count as changed. */
+  setAvoided(avoided: readonly AvoidedInstance[]): void {
+    const named = [...(this.#avoided ?? []), ...avoided];
+    const places = new Set(named.map(placeOf));
+    for (const node of new Set(named.map((one) => one.node))) {
+      for (const now of this.#sources.registry.offeredBy(node)) {
+        if (places.has(placeOf(now)))
+          this.#touchInstance(nameKey(now.service), { before: now, now });
+      }
+    }
+    this.#avoided = avoided;
+    this.#avoidances = avoidancesOf(avoided);
   }
 
   all(): AllMessage {
@@ -81,10 +101,11 @@ export class Picture {
       release,
       datacenter,
       nodes: [...node.members.values()].map((member) => shownNode(member, this.#timeline)),
-      instances: instances.map(shownInstance),
+      instances: instances.map((instance) => this.#shown(instance)),
       partitions: this.#partitionsOf(this.#services),
       steps: this.#latest,
       freeze: this.#freeze,
+      isAsking: this.#avoided === undefined,
     };
   }
 
@@ -106,7 +127,21 @@ export class Picture {
       ...this.#instanceChanges(),
       steps,
       freeze: this.#freeze,
+      isAsking: this.#avoided === undefined,
     };
+  }
+
+  #touchInstance(service: string, change: InstanceChange): void {
+    const { node, id } = (change.now ?? change.before) as ServiceInstance;
+    this.#touchedInstances.set(JSON.stringify([service, node, id]), change);
+  }
+
+  #shown(instance: ServiceInstance): ShownInstance {
+    const isAnyAvoided = this.#avoidances.size > 0;
+    return shownInstance(
+      instance,
+      isAnyAvoided ? this.#avoidances.get(placeOf(instance)) : undefined,
+    );
   }
 
   get #freeze(): string {
@@ -137,7 +172,7 @@ export class Picture {
     const goneInstances: InstanceKey[] = [];
     for (const { before, now } of this.#touchedInstances.values()) {
       if (now === undefined) goneInstances.push(keyOf(before as ServiceInstance));
-      else instances.push(shownInstance(now));
+      else instances.push(this.#shown(now));
     }
     this.#touchedInstances.clear();
     this.#touchedServices.clear();

@@ -30,9 +30,12 @@ export class Places {
   async #ask(): Promise<readonly ShownPlace[]> {
     const { limits, commands, runtime } = internalsOf(this.#node);
     if (!limits.coordinates) {
-      const option = limits.optionNames?.['coordinates'] ?? 'limits.coordinates';
-      const message = `The option ${option} has turned coordinates off.`;
-      throw new FolkmootError('ERR_OPTION', message, { option, value: false });
+      const message =
+        'Coordinates are turned off: by disable_coordinates on an agent, or by limits.coordinates in a program.';
+      throw new FolkmootError('ERR_OPTION', message, {
+        option: 'limits.coordinates',
+        value: false,
+      });
     }
     await commands.admit('read coordinates', undefined);
     const view = await runtime.coordinates();

@@ -2,6 +2,8 @@
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/members/member.ts';
+import type { Avoidance } from '../../model/services/avoidance.ts';
+import type { ServiceStep } from '../../model/services/service-step.ts';
 import type { PartitionCounts } from '../../model/services/partition-status.ts';
 import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/services/service.ts';
 
@@ -14,6 +16,8 @@ export interface ShownNode {
   readonly status: MemberStatus;
   /** When the node entered its current status. */
   readonly since: number;
+  /** Whether `since` is only the time at which the agent learned of the node, as after the agent's restart. */
+  readonly isFirstSight: boolean;
   readonly tags: Pairs;
 }
 
@@ -39,6 +43,7 @@ export interface ShownInstance {
   /** Whether the registry's `resolve` returns this instance to clients. */
   readonly isUsable: boolean;
   readonly isLongGone?: boolean | undefined;
+  readonly avoidance?: Avoidance | undefined;
 }
 
 /** Identifies an instance. */
@@ -74,6 +79,8 @@ export interface AllMessage {
   readonly steps: readonly ShownStep[];
   /** The reason for the registry's freeze, or `''`. A frozen registry keeps the services of failed nodes. */
   readonly freeze: string;
+  /** Set until the callers have had the time to answer. Until then, no instance has an `avoidance`. */
+  readonly isAsking: boolean;
 }
 
 /**
@@ -90,6 +97,7 @@ export interface ChangesMessage {
   readonly partitions: readonly ShownPartitions[];
   readonly steps: readonly ShownStep[];
   readonly freeze: string;
+  readonly isAsking: boolean;
 }
 
 export type LiveMessage = AllMessage | ChangesMessage;
@@ -106,6 +114,13 @@ export const historyMax = 20_000;
 export interface ShownHistory extends FromJournal {
   /** The latest entries, oldest first. */
   readonly steps: readonly ShownStep[];
+}
+
+export interface ShownServiceHistory {
+  /** The latest entries, oldest first. */
+  readonly steps: readonly ServiceStep[];
+  /** Set if older changes are missing. */
+  readonly beginsAt: number | undefined;
 }
 
 /** Why a node has its status. */

@@ -5,6 +5,7 @@ import type { Timeline } from '../../journal/timeline.ts';
 import { formatAddress } from '../../model/addresses/address.ts';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import type { Member } from '../../model/members/member.ts';
+import type { Avoidance } from '../../model/services/avoidance.ts';
 import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
@@ -17,12 +18,16 @@ export function shownNode(member: Member, timeline: Timeline): ShownNode {
     address: formatAddress({ ip, port }),
     status,
     since: timeline.sinceOf(member),
+    isFirstSight: timeline.isFirstSight(name),
     // Hide the registry's internal tag, because it means nothing to users.
     tags: [...tags].filter(([key]) => key !== capabilityKey),
   };
 }
 
-export function shownInstance(instance: ServiceInstance): ShownInstance {
+export function shownInstance(
+  instance: ServiceInstance,
+  avoidance: Avoidance | undefined,
+): ShownInstance {
   const { service, id, node, tags, meta, zone, mode, status } = instance;
   const { checks, nodeStatus, nodeHealth, maintenanceReason, nodeMaintenanceReason } = instance;
   const tagged = Object.entries(instance.taggedAddresses ?? {});
@@ -44,6 +49,7 @@ export function shownInstance(instance: ServiceInstance): ShownInstance {
     nodeStatus,
     isUsable: isHealthy(instance),
     isLongGone: instance.isLongGone,
+    avoidance,
   };
 }
 

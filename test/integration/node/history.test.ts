@@ -72,7 +72,9 @@ describe('a node whose peer was cut off', () => {
       ['node-failed', 'member-failed'],
     ]);
     const [joined, suspected, failed] = texts(a, 'b');
-    expect(joined).toMatch(/^It joined at 10\.0\.0\.2:7946, heard (?:in a push\/pull|by gossip)/);
+    expect(joined).toMatch(
+      /^(?:a learned of it|It joined) at 10\.0\.0\.2:7946, heard (?:in a push\/pull|by gossip)/,
+    );
     expect(suspected).toMatch(
       /^a probed it and had no answer within .*: there was nobody else to ask; a probe over TCP failed too; local health of a: \d .*\. So a suspects it\.$/,
     );

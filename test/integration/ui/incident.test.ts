@@ -127,7 +127,7 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
       ['long-service', `services/${word}`, 'changed once'],
       ['nodes', 'nodes', 'web: db critical; web: in maintenance'],
       ['long-node', `nodes/${word}`, 'It is in maintenance'],
-      ['history', 'history', 'It joined at'],
+      ['history', 'history', 'learned of it at'],
       ['map', `map?q=${word}`, 'from here'],
     ])('wraps the long texts of the view %s', async (name, view, text) => {
       await page.goto(`${base}/${view}`);

@@ -91,9 +91,9 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
     await services.register({ service: 'ill', port, checks: [{ http: '/', intervalMs: 1_000 }] });
     await expectSeen(page, 'down', 'ill', '0 of 1', 'n2: http critical', 'passing', 'fine');
     await fine.maintenance(true);
-    await expectSeen(page, 'down', 'fine', 'n2: in maintenance', 'down', 'ill');
+    await expectSeen(page, 'down', 'ill', 'down', 'fine', 'n2: in maintenance');
     const marks = await page.$$eval('td.status .mark', (all) => all.map((one) => one.className));
-    expect(marks).toEqual(['mark idle', 'mark bad']);
+    expect(marks).toEqual(['mark bad', 'mark idle']);
     await expectSeen(page, 'Services 2, 1 in trouble');
     await fine.deregister();
     await expectSeen(page, 'Services 1, 1 in trouble');
@@ -197,7 +197,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
       ['services/ill', 'instances usable'],
       ['nodes', 'Go to the time'],
       ['nodes/n2', 'alive since'],
-      ['history', 'It joined at'],
+      ['history', 'learned of it at'],
       ['map', 'Round trips from n1'],
     ] as const;
     await page.setViewport({ width: 375, height: 700 });
@@ -255,7 +255,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
       ['nodes', 'Go to the time', 'new disk'],
       ['nodes/n2', 'alive since', 'new disk'],
       [`nodes?at=${Date.now()}`, 'Nodes at', 'same'],
-      ['history', 'It joined at'],
+      ['history', 'learned of it at'],
       ['map', 'from here'],
     ]) {
       await page.goto(`${base}/ui/#/${view}`);
@@ -299,7 +299,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
 
   it('shows a suspicion when it begins, and its outcome', async () => {
     await page.goto(`${base}/ui/#/history`);
-    await expectSeen(page, 'History', 'n3', 'It joined at');
+    await expectSeen(page, 'History', 'n3', 'learned of it at');
     third.host.signal('SIGSTOP');
     await expectSeen(page, 'suspect', 'n3', 'suspects it');
     third.host.signal('SIGCONT');
@@ -326,7 +326,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
 
   it('shows what happened and why, and the cluster at that time', async () => {
     await third.host.kill();
-    await expectSeen(page, 'failed', 'n3', 'declared it failed', 'n3', 'It joined at');
+    await expectSeen(page, 'failed', 'n3', 'declared it failed', 'n3', 'learned of it at');
     await page.click('.steps li a');
     await expectSeen(page, 'Nodes at', 'failed', 'n3', 'same');
     const linked = await page.evaluate('location.hash');
@@ -341,7 +341,7 @@ describe.skipIf(chromium === undefined)('the web page, in Chromium', () => {
       'n3',
       'failed since',
       'Why it counts as failed',
-      'It joined at',
+      'learned of it at',
       'declared it failed',
     );
   });

@@ -79,7 +79,7 @@ describe.skipIf(chromium === undefined || nginx === undefined)('the web page beh
 
   it('passes on the agent’s own refusal, which names a key of its configuration', async () => {
     await page.goto(`${origin}/cluster/ui/#/map`);
-    await expectSeen(page, 'The option disable_coordinates has turned coordinates off.');
+    await expectSeen(page, 'turned off: by disable_coordinates on an agent');
   });
 
   it('loads below the proxy’s path, and shows each change as it happens', async () => {

@@ -121,7 +121,7 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
     await expectSoon(async () => expect(page.url()).not.toContain(String(failedAt)));
     await expectView('nodes/d', 'All that happened to it');
     const tab = await openBehind(page, 'a::-p-text(All that happened)');
-    await expectSeen(tab, 'History of d', 'declared it failed', 'It joined at');
+    await expectSeen(tab, 'History of d', 'declared it failed', 'learned of it at');
     const names = await tab.$$eval('.steps .name', (all) => all.map((one) => one.textContent));
     expect(new Set(names)).toEqual(new Set(['d']));
   });
@@ -221,7 +221,11 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
       page.once('load', resolve);
     });
     // The tab connects again when it returns to the front.
+    const closed = new Promise((resolve) => {
+      page.once('requestfailed', resolve);
+    });
     await browser.newPage();
+    await closed;
     await page.bringToFront();
     await loaded;
     await expectSeen(page, 'Go to the time');

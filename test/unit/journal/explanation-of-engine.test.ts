@@ -39,7 +39,7 @@ describe('the journal of real engines', () => {
       expect(told).toMatchObject({ status: 'failed', gaps: [] });
       expect(told.chain.length).toBeGreaterThanOrEqual(3);
       const text = story(made, observer, 'n5');
-      expect(text).toMatch(/^It joined at 10\.0\.0\.5:7946, heard /);
+      expect(text).toMatch(/^(?:It joined|n\d learned of it) at 10\.0\.0\.5:7946, heard /);
       expect(text).toMatch(/n\d (?:probed it|suspects it)/);
       expect(text).toMatch(/n\d declared it failed/);
     }

@@ -232,7 +232,14 @@ describe('a failed member', () => {
         .split('\n')
         .at(-1);
     expect(lastLine(failed(4_000, gossip, 'a'))).toBe(
-      'a knows the reason: ask it why web has failed, or read its log.',
+      'No suspicion came first, so probably its process is gone. The log of a has the details.',
+    );
+    expect(lastLine([suspected(1_000), ...failed(4_000, gossip, 'a')])).toBe(
+      'It did not refute the suspicion in time. The log of a has the details.',
+    );
+    const refused = { kind: 'gossip', via: '10.0.0.2:7946', wasRefused: true } as const;
+    expect(lastLine([suspected(1_000), ...failed(4_000, refused, 'a')])).toBe(
+      'Its port refuses connections, so its process is gone. The log of a has the details.',
     );
     expect(lastLine(failed(4_000, ranOut))).toContain('So us declared it failed');
     expect(lastLine(failed(4_000, gossip, ''))).toContain('somebody declared it failed');

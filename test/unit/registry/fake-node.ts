@@ -120,6 +120,8 @@ export class FakeNode implements RegistryNode {
       },
       feed: this.feed,
       missedEvents$: NEVER,
+      callersQuery$: NEVER,
+      journalEntriesMax: 2_000,
       limits: defaultLimits,
       timing: profiles.lan,
       readiness: new Readiness(),

@@ -109,7 +109,7 @@ failed       e     10.0.0.1:80  1
   member e has failed; for the cause, run: folkmoot why e
 passing      a     10.0.0.1:80  1
 
-3 of 6 instances usable
+3 of 5 instances usable, not counting 1 whose node failed long ago
 `,
   });
   expect(asked.toSorted()).toEqual(['c', 'd']);

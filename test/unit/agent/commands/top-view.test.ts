@@ -32,6 +32,14 @@ const record: TopRecord = {
     text: cause.repeat(3),
   })),
   freeze: '',
+  avoided: many(20, (index) => ({
+    id: 'web',
+    node: `n${index}`,
+    text: cause,
+    callers: '\u001B[2J',
+    since: now,
+  })),
+  avoidedCount: 20,
 };
 
 const textIn = (rows: number, columns: number): string =>

@@ -36,7 +36,8 @@ const leave = [
 it('the page names the member that knows the reason for a failure', async () => {
   expect(await ask([...arrival(), ...failed(4_000, gossip, 'a')], 'why', 'node=web')).toMatchObject(
     {
-      remark: 'a knows the reason: ask it why web has failed, or read its log.',
+      remark:
+        'No suspicion came first, so probably its process is gone. The log of a has the details.',
     },
   );
 });
@@ -82,4 +83,14 @@ it('the page gets only the latest 20,000 entries of a larger history, but those 
   const { steps } = (await ask(facts, 'steps', '', 50_000)) as ShownHistory;
   expect([steps.length, steps[0]?.status]).toEqual([20_000, 'leaving']);
   expect(await ask(facts, 'steps', 'node=old', 50_000)).toMatchObject({ steps: [{ name: 'old' }] });
+});
+
+it('the page does not call the time at which a push/pull first listed a node its join', async () => {
+  const cause = { kind: 'push-pull', via: '10.0.0.2:7946' } as const;
+  const facts = [...arrival().map((each) => ({ ...each, cause })), ...failed(4_000, gossip)];
+  expect(await ask(facts, 'steps', '')).toMatchObject({
+    steps: [{ text: expect.stringMatching(/^us learned of it at 127/) }, {}],
+  });
+  expect(await ask(facts, 'then', 'time=3999')).toMatchObject({ nodes: [{ isFirstSight: true }] });
+  expect(await ask(facts, 'then', 'time=4000')).toMatchObject({ nodes: [{ isFirstSight: false }] });
 });
