@@ -30,6 +30,7 @@ import { scale } from './scenarios/scale.ts';
 import { start } from './scenarios/start.ts';
 import { storedFollower } from './scenarios/stored-follower.ts';
 import { vanish } from './scenarios/vanish.ts';
+import { openPage, serviceHistory } from './scenarios/watched.ts';
 import { lostZone } from './scenarios/zone.ts';
 
 export const scenarios: readonly Scenario[] = [
@@ -51,6 +52,8 @@ export const scenarios: readonly Scenario[] = [
   changes,
   scale,
   largeJoin,
+  openPage,
+  serviceHistory,
   readers,
   rpc,
   consulPorts,

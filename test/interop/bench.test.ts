@@ -45,6 +45,8 @@ it.each([
   ['partitions'],
   ['planted'],
   ['stored-follower'],
+  ['open-page'],
+  ['history'],
   ['large-fleet', '--kinds=folkmoot'],
   ['reload', '--kinds=folkmoot'],
   ['http-checks', '--kinds=folkmoot'],
