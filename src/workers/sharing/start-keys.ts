@@ -28,10 +28,8 @@ export function keepsOtherKeys(given: Keys, node: NodeKeys): boolean {
 
 /** After a rotation by gossip, a worker may restart with the configuration that the others were started with. */
 function isUnchanged(given: Keys, { atStart }: NodeKeys): boolean {
-  const hasSamePrimary = hasPrimaryOf(atStart.slice(0, 1), given);
-  return (
-    hasSamePrimary && given.length === atStart.length && given.every((key) => has(atStart, key))
-  );
+  if (given.length !== atStart.length) return false;
+  return given.every((key, index) => has(index === 0 ? atStart.slice(0, 1) : atStart, key));
 }
 
 function hasPrimaryOf(keys: Keys, [primary]: Keys): boolean {

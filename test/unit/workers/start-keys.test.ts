@@ -7,6 +7,7 @@ import { fitsNode, keepsOtherKeys } from '../../../src/workers/sharing/start-key
 const keysOf = (digits: string) => digits.split('').map((digit) => Buffer.alloc(16, digit));
 
 it.each([
+  ['no key, like the node', '', '', '', 'starts'],
   ['the same key', '1', '1', '1', 'starts'],
   ['the configuration before step 1', '1', '1', '12', 'starts'],
   ['the configuration before step 2', '1', '12', '21', 'starts'],
