@@ -97,6 +97,21 @@ describe.skipIf(chromium === undefined)('the web page while the cluster changes'
     await expectView(`nodes?at=${before}`, '1 changed since then', 'b', 'alive again');
   });
 
+  it('counts an instance whose node failed long ago neither in the list nor in the service’s view', async () => {
+    for (const id of ['new', 'old']) await registry.register('db', { id, port: 80 });
+    // The agent says this of an instance ten minutes after its node has failed.
+    await page.evaluateOnNewDocument(`{
+      const { parse } = JSON;
+      const gone = { nodeStatus: 'failed', isUsable: false, isLongGone: true };
+      JSON.parse = (text) => parse(text, (_, one) => (one?.id === 'old' ? { ...one, ...gone } : one));
+    }`);
+    await expectView('services', 'passing', 'db', '1 of 1');
+    await expectView(
+      'services/db',
+      '1 of 1 instances usable, not counting 1 whose node failed long ago',
+    );
+  });
+
   it('shows the present for an empty time', () => expectView('nodes?at=', 'Go to the time'));
 
   it('returns the focus to the followed link after Back, and never hides it behind the table’s heading', async () => {

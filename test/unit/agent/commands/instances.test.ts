@@ -321,3 +321,9 @@ it('`services web` keeps its output, and points to `instances web`', async () =>
     err: expect.stringMatching(/^Ignored: web\..*\n.*run: folkmoot instances web\n$/),
   });
 });
+
+it('drops the colour codes of a check’s output', async () => {
+  const outputs = async () => [{ ...result, output: '\u001B[31mno\u001B[0m disk' }];
+  const { cli } = await agentWith([on('a', critical)], { outputs });
+  expect((await cli.run('instances web')).out).toContain('\n    no disk\n');
+});
