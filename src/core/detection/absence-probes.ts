@@ -7,16 +7,10 @@
 import type { Member } from '../../model/members/member.ts';
 import { applySuspect } from '../membership/nodes.ts';
 import type { DetectionScope } from '../scopes.ts';
-import {
-  closeProbe,
-  isUnchanged,
-  newProbe,
-  probeIndirectly,
-  reportOf,
-  takeNack,
-} from './prober.ts';
+import { closeProbe, newProbe, probeIndirectly, reportOf, takeNack } from './prober.ts';
 import type { Probe } from './prober.ts';
-import { repeatAccusation, sendAccusation } from './repeated-accusations.ts';
+import { repeatAccusation, sendAccusation } from './accusations.ts';
+import { isUnchanged } from './live-peers.ts';
 import type { Suspicion } from './suspicions.ts';
 
 /** The wait for nacks, in probe timeouts. A Serf agent sends its nack only after a whole one. */

@@ -6,7 +6,7 @@
 import type { Address } from '../../model/addresses/address.ts';
 import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
-import { pingFor, pingOverTcp } from './prober.ts';
+import { pingFor, pingOverTcp } from './pings.ts';
 
 /**
  * The result of an address check. `refused` means that no process listens at the address. `silent` means that the node

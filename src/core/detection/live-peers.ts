@@ -1,5 +1,6 @@
-/** Sends messages directly to the live members, for news that cannot wait for gossip. */
+/** Tells which members are live, and sends them the news that cannot wait for gossip. */
 
+import { sameAddress } from '../../model/addresses/address.ts';
 import type { Member } from '../../model/members/member.ts';
 import { sample } from '../../utils/random.ts';
 import { intoPackets, sendMessages } from '../gossip/gossip.ts';
@@ -26,4 +27,10 @@ export function sendToPeers(
 
 export function isLivePeer(ctx: DetectionScope, name: string): boolean {
   return !ctx.isSelf(name) && isLive(ctx.members.get(name));
+}
+
+/** Whether a member has neither gone, moved nor sent an alive message since `before` was read. */
+export function isUnchanged(ctx: DetectionScope, before: Member): boolean {
+  const now = ctx.members.get(before.name);
+  return now?.incarnation === before.incarnation && isLive(now) && sameAddress(now, before);
 }

@@ -5,7 +5,7 @@ import { ipFromBytes } from '../../model/addresses/address.ts';
 import type { IndirectPing, PacketMessage, ReplyTo } from '../../model/messages/message.ts';
 import type { GossipScope, PingScope } from '../scopes.ts';
 import { sendWithBroadcasts } from '../gossip/gossip.ts';
-import { pingFor } from './prober.ts';
+import { pingFor } from './pings.ts';
 
 /** Maximum number of concurrent probes on behalf of other nodes. Further requests are dropped and counted. */
 export const relaysMax = 1024;

@@ -17,7 +17,7 @@ import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
-import { addressOf, pingFor } from './prober.ts';
+import { addressOf, pingFor } from './pings.ts';
 
 const tetherProtocolVersion = 1;
 

@@ -8,7 +8,7 @@ import type { Bytes } from '../../model/messages/message.ts';
 import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import type { Command, ExchangeFailure } from '../input.ts';
-import { pingFor, pingOverTcp } from './prober.ts';
+import { pingFor, pingOverTcp } from './pings.ts';
 
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;

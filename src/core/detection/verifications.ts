@@ -16,7 +16,8 @@ import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, expireSuspicion } from '../membership/nodes.ts';
-import { pingFor, pingOverTcp } from './prober.ts';
+import { gossipAccusationAgain } from './accusations.ts';
+import { pingFor, pingOverTcp } from './pings.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import type { Suspicion } from './suspicions.ts';
 
@@ -80,7 +81,7 @@ export class Verifications {
   suspected(ctx: DetectionScope, name: string, incarnation: number): void {
     const suspicion = ctx.suspicions.get(name);
     if (suspicion?.incarnation !== incarnation) return;
-    if (suspicion.accusers.includes(ctx.options.name)) repeatAccusation(ctx, suspicion);
+    if (suspicion.accusers.includes(ctx.options.name)) gossipAccusationAgain(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation);
     this.#startWaiting(ctx);
   }
@@ -194,16 +195,6 @@ function isCurrent(ctx: DetectionScope, { target, incarnation }: Verification): 
   const member = ctx.members.get(target.name);
   if (member === undefined || !isLive(member)) return false;
   return member.incarnation <= incarnation && sameAddress(member, target);
-}
-
-/** An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer. */
-function repeatAccusation(ctx: DetectionScope, { name, incarnation }: Suspicion): void {
-  const from = ctx.options.name;
-  const accusation = ctx.codec.encode({ kind: 'suspect', incarnation, node: name, from });
-  // A message that counts as sent once gets no first round, and goes to random members. A firewall may hide all the
-  // fixed receivers of a first round.
-  const transmitsSoFar = 1;
-  ctx.broadcasts.nodes.putBack(accusation, transmitsSoFar, name);
 }
 
 function ping(ctx: DetectionScope, verification: Verification, sequence: number): void {
