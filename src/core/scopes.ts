@@ -31,6 +31,9 @@ export type GossipScope = ViewScope &
 /** Pings a node, and changes no member. */
 export type PingScope = ViewScope & Reads<'pings' | 'roundTrips' | 'addressBytes'>;
 
+/** Probes a node, also through relays, and changes no member. */
+export type ProbeScope = GossipScope & PingScope;
+
 export type EventScope = GossipScope &
   Reads<
     | 'eventClock'

@@ -142,7 +142,7 @@ export class Joins {
       const running = this.#running.get(join.command);
       if (running === undefined) return;
       const at = formatAddress(holder);
-      if (outcome === 'answers') return taken(`the name ${name} belongs to a live member at ${at}`);
+      if (outcome === 'acked') return taken(`the name ${name} belongs to a live member at ${at}`);
       const waitedMs = ctx.now - running.startedAt;
       if (waitedMs < streamTimeoutMs) {
         const bySizeMs =

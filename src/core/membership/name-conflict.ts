@@ -25,7 +25,7 @@ export class NameVote {
     const target = { name: ctx.options.name, ...rival };
     this.#isChecking = checkAddress(ctx, target, (outcome) => {
       this.#isChecking = false;
-      if (outcome === 'answers' && ctx.localState === 'alive') this.#dispute(ctx, queries);
+      if (outcome === 'acked' && ctx.localState === 'alive') this.#dispute(ctx, queries);
     });
   }
 
