@@ -16,8 +16,9 @@ import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, expireSuspicion } from '../membership/nodes.ts';
-import { gossipAccusationAgain } from './accusations.ts';
-import { pingFor, pingOverTcp } from './pings.ts';
+import { accusationOf, gossipAccusationAgain } from './accusations.ts';
+import { Probe } from './probe.ts';
+import type { Outcome, Plan } from './probe.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import type { Suspicion } from './suspicions.ts';
 
@@ -38,13 +39,8 @@ interface Verification {
   verdict: { readonly dead: Dead; readonly cause: Cause } | undefined;
   /** The member's suspicion, if it has timed out and waits for this verification. */
   expired: Suspicion | undefined;
-  /** The sequence number of the pings. `undefined` while the verification waits for its turn. */
-  sequence: number | undefined;
-  /** The part of the probe interval that the pings so far have covered, from 0 to 1. */
-  progress: number;
-  /** The time by which a live member has acked the first ping. */
-  ackDueAt: number;
-  wasRefused: boolean;
+  /** `undefined` while the verification waits for its turn. */
+  probe: Probe | undefined;
 }
 
 export class Verifications {
@@ -65,16 +61,8 @@ export class Verifications {
     const verification = this.#of(ctx, member, dead.incarnation);
     if (verification.verdict !== undefined) return;
     verification.verdict = { dead, cause };
-    if (verification.sequence === undefined) this.#startWaiting(ctx);
-    else dial(ctx, member, verification.sequence);
-  }
-
-  /** Handles an ack that arrived by UDP or TCP. The member is alive, so the accusation has no effect. */
-  #acked(ctx: DetectionScope, verification: Verification): void {
-    this.#remove(ctx, verification);
-    // Only an alive message ends a suspicion. The member gets another timeout to send one.
-    if (verification.expired !== undefined) ctx.suspicions.renew(ctx, verification.expired);
-    this.#startWaiting(ctx);
+    if (verification.probe === undefined) this.#startWaiting(ctx);
+    else dial(ctx, verification.probe);
   }
 
   /** Verifies a suspect. Called halfway through the shortest timeout, and again at the end of a long one. */
@@ -97,30 +85,19 @@ export class Verifications {
     this.suspected(ctx, name, incarnation);
   }
 
-  /** Sends the next ping, or ends the verification. */
-  #due(ctx: DetectionScope, verification: Verification, sequence: number): void {
-    if (verification.progress < 1 && isCurrent(ctx, verification))
-      ping(ctx, verification, sequence);
-    else if (ctx.now >= verification.ackDueAt) this.#confirm(ctx, verification);
-    else ctx.deadlines.arm(verification.ackDueAt, { kind: 'ping', sequence });
-  }
-
   /** Returns the verification of a member. Queues a new one if there is none for this accusation. */
   #of(ctx: DetectionScope, target: Member, incarnation: number): Verification {
     const known = this.#byName.get(target.name);
     if (known !== undefined) {
       if (isCurrent(ctx, known) && known.incarnation >= incarnation) return known;
-      this.#remove(ctx, known);
+      this.#remove(known);
     }
     const verification: Verification = {
       target,
       incarnation,
       verdict: undefined,
       expired: known?.expired,
-      sequence: undefined,
-      progress: 0,
-      ackDueAt: Infinity,
-      wasRefused: false,
+      probe: undefined,
     };
     this.#byName.set(target.name, verification);
     this.#waiting.add(verification);
@@ -132,48 +109,67 @@ export class Verifications {
       if (ctx.pings.of('verification').size >= verificationsMax) return;
       this.#waiting.delete(verification);
       if (isCurrent(ctx, verification)) this.#start(ctx, verification);
-      else this.#remove(ctx, verification);
+      else this.#remove(verification);
     }
   }
 
   #start(ctx: DetectionScope, verification: Verification): void {
-    const sequence: number = ctx.pings.open('verification', {
-      acked: () => this.#acked(ctx, verification),
-      failed: ({ reason }) => {
-        if (reason !== 'refused') return;
-        // A refusal may come from a proxy, so it counts only once the ack is overdue.
-        verification.progress = 1;
-        verification.wasRefused = true;
-        this.#due(ctx, verification, sequence);
-      },
-      due: () => this.#due(ctx, verification, sequence),
+    const probe = new Probe(ctx, 'verification', verification.target);
+    verification.probe = probe;
+    probe.run(plan(ctx, probe, verification), (outcome) => {
+      this.#remove(verification);
+      this.#conclude(ctx, verification, outcome);
+      this.#startWaiting(ctx);
     });
-    verification.sequence = sequence;
-    verification.ackDueAt = ctx.now + ctx.roundTrips.ackMs(verification.target.name);
-    ping(ctx, verification, sequence);
-    if (verification.verdict !== undefined) dial(ctx, verification.target, sequence);
+    if (verification.verdict !== undefined) dial(ctx, probe);
   }
 
-  /** Lets the accusation take effect, unless the member has refuted it in the meantime. */
-  #confirm(ctx: DetectionScope, verification: Verification): void {
-    this.#remove(ctx, verification);
-    const { target, verdict, expired, wasRefused } = verification;
-    if (isCurrent(ctx, verification)) {
-      const suspicion = ctx.suspicions.get(target.name);
-      if (suspicion !== undefined) suspicion.verifiedAt = ctx.now;
-      if (verdict !== undefined && wasRefused)
-        this.#deaths.declare(ctx, verdict.dead, verdict.cause);
-      else if (verdict !== undefined) applyDead(ctx, verdict.dead, verdict.cause);
-      else if (suspicion !== undefined && suspicion === expired) expireSuspicion(ctx, suspicion);
+  /** Lets the accusation take effect, unless the member has answered, or has refuted it in the meantime. */
+  #conclude(ctx: DetectionScope, verification: Verification, outcome: Outcome): void {
+    const { target, verdict, expired } = verification;
+    if (outcome === 'acked') {
+      // Only an alive message ends a suspicion. The member gets another timeout to send one.
+      if (expired !== undefined) ctx.suspicions.renew(ctx, expired);
+      return;
     }
-    this.#startWaiting(ctx);
+    if (!isCurrent(ctx, verification)) return;
+    const suspicion = ctx.suspicions.get(target.name);
+    if (suspicion !== undefined) suspicion.verifiedAt = ctx.now;
+    if (verdict === undefined) {
+      if (suspicion !== undefined && suspicion === expired) expireSuspicion(ctx, suspicion);
+    } else if (outcome === 'refused') this.#deaths.declare(ctx, verdict.dead, verdict.cause);
+    else applyDead(ctx, verdict.dead, verdict.cause);
   }
 
-  #remove(ctx: DetectionScope, verification: Verification): void {
+  #remove(verification: Verification): void {
     this.#byName.delete(verification.target.name);
     this.#waiting.delete(verification);
-    if (verification.sequence !== undefined) ctx.pings.close(verification.sequence);
+    verification.probe?.cancel();
   }
+}
+
+/** Spreads the pings over one probe interval. They become more frequent if a verdict arrives meanwhile. */
+function* plan(ctx: DetectionScope, probe: Probe, verification: Verification): Plan {
+  const { target, incarnation } = verification;
+  const ackDueAt = ctx.now + ctx.roundTrips.ackMs(target.name);
+  let progress = 0;
+  while (progress < 1 && probe.refusals === 0 && isCurrent(ctx, verification)) {
+    const { verdict } = verification;
+    const accusation = verdict?.dead ?? accusationOf(ctx, { name: target.name, incarnation });
+    const share = 1 / (verdict === undefined ? suspectPings : verdictPings);
+    yield {
+      udp: (ping) => sendMessages(ctx, target, [ctx.codec.encode(accusation), ping]),
+      waitMs: share * ctx.options.probeIntervalMs,
+      endsOn: 'refusal',
+    };
+    progress += share;
+  }
+  // A refusal may come from a proxy, so it counts only once the ack is overdue.
+  if (ctx.now < ackDueAt) yield { waitMs: ackDueAt - ctx.now };
+}
+
+function dial(ctx: DetectionScope, probe: Probe): void {
+  probe.send({ tcpTimeoutMs: ctx.options.probeIntervalMs });
 }
 
 /** Whether a dead message would make a member fail that has not yet ignored this node's own pings. */
@@ -195,19 +191,4 @@ function isCurrent(ctx: DetectionScope, { target, incarnation }: Verification): 
   const member = ctx.members.get(target.name);
   if (member === undefined || !isLive(member)) return false;
   return member.incarnation <= incarnation && sameAddress(member, target);
-}
-
-function ping(ctx: DetectionScope, verification: Verification, sequence: number): void {
-  const { target, incarnation, verdict } = verification;
-  const from = ctx.options.name;
-  const accusation = verdict?.dead ?? { kind: 'suspect', incarnation, node: target.name, from };
-  const parts = [accusation, pingFor(ctx, target, sequence)].map((part) => ctx.codec.encode(part));
-  sendMessages(ctx, target, parts);
-  const share = 1 / (verdict === undefined ? suspectPings : verdictPings);
-  verification.progress += share;
-  ctx.arm(share * ctx.options.probeIntervalMs, { kind: 'ping', sequence });
-}
-
-function dial(ctx: DetectionScope, target: Member, sequence: number): void {
-  pingOverTcp(ctx, target, pingFor(ctx, target, sequence), ctx.options.probeIntervalMs);
 }
