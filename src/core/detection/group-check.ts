@@ -11,22 +11,21 @@
 
 import type { Member } from '../../model/members/member.ts';
 import { secondAttemptMs } from '../../model/messages/refusal-report.ts';
-import { sendMessages } from '../gossip/gossip.ts';
 import { indexAfter } from '../gossip/ring.ts';
 import type { DetectionScope } from '../scopes.ts';
 import { refusalsWanted } from './death-checks.ts';
 import type { DeathChecks } from './death-checks.ts';
 import type { GroupReconnects } from './group-reconnects.ts';
 import { groupMax, isLivePeer, isUnchanged, sendToPeers } from './live-peers.ts';
-import { indirectPingFor, pingFor, pingOverTcp } from './pings.ts';
+import { indirectPingFor } from './pings.ts';
+import { Probe } from './probe.ts';
 import type { RecentDeaths } from './recent-deaths.ts';
 import { tethersDialled } from './tethers.ts';
 import type { Tethers } from './tethers.ts';
 
 interface Target {
   readonly member: Member;
-  readonly sequence: number;
-  refusals: number;
+  readonly probe: Probe;
 }
 
 interface Check {
@@ -73,9 +72,9 @@ export class GroupCheck {
   }
 
   /** Discards the results so far, because this process was suspended and may have missed acks. */
-  paused(ctx: DetectionScope): void {
+  paused(): void {
     if (this.#check === undefined) return;
-    cutAt(ctx, this.#check, 0);
+    cutAt(this.#check, 0);
     this.#isOutdated = true;
   }
 
@@ -85,7 +84,7 @@ export class GroupCheck {
     if (check === undefined) return;
     const silent = check.targets.filter(({ member }) => isUnchanged(ctx, member));
     if (silent.length > 0 && check.rounds < refusalsWanted) return round(ctx, check, silent);
-    const refusing = silent.filter(({ refusals }) => refusals >= refusalsWanted);
+    const refusing = silent.filter(({ probe }) => probe.refusals >= refusalsWanted);
     const last = refusing.at(-1)?.member;
     if (last !== undefined && this.#hasEndedAfter(ctx, check, last))
       this.#declare(ctx, check, refusing);
@@ -93,7 +92,7 @@ export class GroupCheck {
     if (refusing.length > 0 && this.#deaths.hasJustSeenProcessEnd(ctx)) this.#isOutdated = true;
     // The processes of a group seldom end in the same instant, so the one that has answered may be dead by now.
     const hasDeaths = check.targets.some(({ member }) => !isLivePeer(ctx, member.name));
-    cutAt(ctx, check, 0);
+    cutAt(check, 0);
     this.#check = undefined;
     if (this.#isOutdated || hasDeaths) this.#start(ctx);
   }
@@ -106,7 +105,7 @@ export class GroupCheck {
     const check: Check = { startedAt: ctx.now, targets: [], rounds: 0, bound: ctx.options.name };
     this.#check = check;
     // Datagrams alone find the end of the group, so that live members get no connections.
-    for (const member of members) ping(ctx, addTarget(ctx, check, member));
+    for (const member of members) addTarget(ctx, check, member);
     ctx.arm(Math.max(secondAttemptMs, ackMsOf(ctx, members)), { kind: 'group-check' });
   }
 
@@ -170,47 +169,35 @@ function namesUpTo(
   return end === -1 ? following : following.slice(0, end);
 }
 
-function addTarget(ctx: DetectionScope, check: Check, member: Member): Target {
+/** The probe has no timer. The rounds of the check send its further pings, because they share packets and a deadline. */
+function addTarget(ctx: DetectionScope, check: Check, member: Member): void {
   const index = check.targets.length;
-  const sequence = ctx.pings.open('group-check', {
-    acked: () => {
-      check.bound = member.name;
-      cutAt(ctx, check, index);
-    },
-    failed: ({ reason }) => {
-      if (reason === 'refused') target.refusals += 1;
-    },
+  const probe = new Probe(ctx, 'group-check', member);
+  check.targets.push({ member, probe });
+  probe.run([{ udp: true }], () => {
+    check.bound = member.name;
+    cutAt(check, index);
   });
-  const target: Target = { member, sequence, refusals: 0 };
-  check.targets.push(target);
-  return target;
 }
 
-function cutAt(ctx: DetectionScope, { targets }: Check, index: number): void {
-  for (const { sequence } of targets.splice(index)) ctx.pings.close(sequence);
+function cutAt({ targets }: Check, index: number): void {
+  for (const { probe } of targets.splice(index)) probe.cancel();
 }
 
 /** Pings the silent members by UDP, by TCP and through the other members. */
 function round(ctx: DetectionScope, check: Check, silent: readonly Target[]): void {
   const { probeTimeoutMs } = ctx.options;
   const group = new Set(silent.map(({ member }) => member.name));
-  const requests = silent.map(({ member, sequence }) =>
+  const requests = silent.map(({ member, probe: { sequence } }) =>
     ctx.codec.encode(indirectPingFor(ctx, member, { sequence, nack: false })),
   );
   const relays = sendToPeers(ctx, requests, group);
-  for (const target of silent) {
-    ping(ctx, target);
-    pingOverTcp(ctx, target.member, pingFor(ctx, target.member, target.sequence), probeTimeoutMs);
-  }
+  for (const { probe } of silent) probe.send({ udp: true, tcpTimeoutMs: probeTimeoutMs });
   check.rounds += 1;
   // The relays get a probe timeout in all. The last round is short, so that its refusals are fresh at the verdict.
   const restMs = check.rounds < refusalsWanted ? probeTimeoutMs - secondAttemptMs : 0;
   const ackMs = ackMsOf(ctx, [...relays, ...silent.map(({ member }) => member)]);
   ctx.arm(Math.max(secondAttemptMs, restMs, ackMs), { kind: 'group-check' });
-}
-
-function ping(ctx: DetectionScope, { member, sequence }: Target): void {
-  sendMessages(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))]);
 }
 
 function ackMsOf(ctx: DetectionScope, members: readonly Member[]): number {
