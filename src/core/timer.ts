@@ -1,8 +1,9 @@
 /**
- * The timers of an engine, as plain values. Timers are never cancelled, so each timer carries data that shows whether
+ * The timers of an engine, as plain values. A timer cannot be cancelled, so each one carries data that shows whether
  * it is stale.
  */
 
+import type { PingPurpose } from './detection/pending-pings.ts';
 import type { JoinTarget } from './input.ts';
 
 /**
@@ -23,11 +24,8 @@ export type CatalogueTask =
 export type Timer =
   /** Time to probe the next member. */
   | { readonly kind: 'probe' }
-  /** The direct ack of a probe is overdue, so other members are asked to ping the target. */
-  | { readonly kind: 'probe-timeout'; readonly sequence: number }
-  | { readonly kind: 'probe-deadline'; readonly sequence: number }
   /** Time for the next step of a pending ping ({@link ./detection/pending-pings.ts}). */
-  | { readonly kind: 'ping'; readonly sequence: number }
+  | { readonly kind: 'ping'; readonly sequence: number; readonly purpose?: PingPurpose }
   /** A suspicion has timed out. The timer is stale if `token` does not match the current suspicion. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
   /** Time to verify that a suspected member is silent. Ignored if the suspicion has ended. */

@@ -67,6 +67,7 @@ export class Probe implements PingHandlers {
   stepEndsAt = Infinity;
 
   readonly #ctx: ProbeScope;
+  readonly #purpose: PingPurpose;
   readonly #target: Member | Target;
   #steps: Iterator<Step, void> | undefined;
   #endsOn: Step['endsOn'];
@@ -74,6 +75,7 @@ export class Probe implements PingHandlers {
 
   constructor(ctx: ProbeScope, purpose: PingPurpose, target: Member | Target) {
     this.#ctx = ctx;
+    this.#purpose = purpose;
     this.#target = target;
     this.sequence = ctx.pings.open(purpose, this);
     this.startedAt = ctx.now;
@@ -135,7 +137,8 @@ export class Probe implements PingHandlers {
     this.#endsOn = endsOn;
     this.stepEndsAt = this.#ctx.now + waitMs;
     this.send(step);
-    if (waitMs < Infinity) this.#ctx.arm(waitMs, { kind: 'ping', sequence: this.sequence });
+    if (waitMs === Infinity) return;
+    this.#ctx.arm(waitMs, { kind: 'ping', sequence: this.sequence, purpose: this.#purpose });
   }
 
   #end(outcome: Outcome): void {
