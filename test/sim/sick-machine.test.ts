@@ -101,18 +101,33 @@ describe('the end of a partition', () => {
     expect(staged.failuresOf(staged.healthy)).toBe(0);
   });
 
-  it.each([1, 2, 3])('spares members that believe every dead message too (seed %i)', (seed) => {
-    const staged = scene(10, 3, {
-      seed,
-      createEngine: (options, dependencies, now) => {
-        const actsAtOnce = !['n1', 'n2', 'n3'].includes(options.name);
-        return new Engine({ ...options, actsAtOnce }, dependencies, now);
-      },
-    });
-    cut(staged, 20_000);
-    repair(staged);
-    expect(staged.failuresOf(staged.healthy)).toBe(0);
-  });
+  it.each([1, 2, 3])(
+    'would spare members that believe every dead message too (seed %i)',
+    (seed) => {
+      /** The members that a Serf agent in the place of a healthy member would have reported as failed. */
+      const believed = new Set<string>();
+      const staged = scene(10, 3, {
+        seed,
+        createEngine: (options, dependencies, now) => {
+          const engine = new Engine(options, dependencies, now);
+          if (['n1', 'n2', 'n3'].includes(options.name)) return engine;
+          const step = engine.step.bind(engine);
+          engine.step = (input, at) => {
+            for (const message of input.kind === 'packet' ? input.messages : []) {
+              if (message.kind !== 'dead' || message.node === options.name) continue;
+              const { incarnation = Infinity } = engine.members.get(message.node) ?? {};
+              if (message.incarnation >= incarnation) believed.add(message.node);
+            }
+            return step(input, at);
+          };
+          return engine;
+        },
+      });
+      cut(staged, 20_000);
+      repair(staged);
+      expect([...believed].toSorted()).toEqual(staged.sick);
+    },
+  );
 });
 
 describe('a machine whose link flaps', () => {

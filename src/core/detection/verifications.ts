@@ -79,8 +79,7 @@ export class Verifications {
     const suspicion = ctx.suspicions.due(name, token);
     if (suspicion === undefined) return;
     const { incarnation } = suspicion;
-    if (isVerified(ctx, suspicion) || ctx.options.actsAtOnce === true)
-      return expireSuspicion(ctx, suspicion);
+    if (isVerified(ctx, suspicion)) return expireSuspicion(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
     this.suspected(ctx, name, incarnation);
   }
@@ -175,7 +174,7 @@ function dial(ctx: DetectionScope, probe: Probe): void {
 /** Whether a dead message would make a member fail that has not yet ignored this node's own pings. */
 function needsVerification(ctx: DetectionScope, dead: Dead, member: Member): boolean {
   const { node, from, incarnation } = dead;
-  if (ctx.options.actsAtOnce === true || from.length > nodeNameLengthMax) return false;
+  if (from.length > nodeNameLengthMax) return false;
   if (from === node || ctx.isSelf(node)) return false;
   if (!isLive(member) || incarnation < member.incarnation) return false;
   return !isVerified(ctx, ctx.suspicions.get(node));

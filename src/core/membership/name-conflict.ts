@@ -21,7 +21,6 @@ export class NameVote {
     const { rival } = ctx;
     ctx.rival = undefined;
     if (rival === undefined || this.#isChecking || this.#isVoting) return;
-    if (ctx.options.actsAtOnce === true) return this.#dispute(ctx, queries);
     const target = { name: ctx.options.name, ...rival };
     this.#isChecking = checkAddress(ctx, target, (outcome) => {
       this.#isChecking = false;

@@ -57,6 +57,9 @@ export class ReferenceSerf {
       this.nodes.set(name, { state: 'alive', incarnation, ip });
       return this.#notifyJoin(name);
     }
+    // Only in Folkmoot: a member that has left needs a higher incarnation to return, also at another address.
+    const hasLeft = this.members.get(name)?.status === 'left';
+    if (hasLeft && incarnation <= node.incarnation) return undefined;
     const hasMoved = node.ip !== ip;
     // Only who left may come back elsewhere; anybody else's name is taken.
     if (hasMoved && node.state !== 'left' && !isOver) return undefined;

@@ -1,7 +1,8 @@
-/** With Serf's plain rules, the engine agrees with a model of Serf after any messages in any order. */
+/** Once it has verified what it was told, the engine agrees with a model of Serf after any messages in any order. */
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { Engine } from '../../../src/core/engine.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
@@ -96,6 +97,27 @@ function referred({ nodes, members }: ReferenceSerf) {
     .sort();
 }
 
+/** Serf believes a dead message at once. Folkmoot connects to the member first, so the member's port refuses. */
+function refuseConnections(
+  engine: Engine,
+  outputs: readonly Output[],
+  now: number,
+): readonly Output[] {
+  const failure = { reason: 'refused', text: 'nobody listens there' } as const;
+  return outputs
+    .filter((output) => output.kind === 'exchange')
+    .flatMap(({ exchange }) => engine.step({ kind: 'exchange-failed', exchange, failure }, now));
+}
+
+/** When time passes, Folkmoot checks the old address of a name that has moved. Serf suspects nobody for that. */
+function ackPings(engine: Engine, outputs: readonly Output[], now: number): void {
+  for (const output of outputs) {
+    if (output.kind !== 'exchange' || output.request.kind !== 'ping') continue;
+    const message = { kind: 'ack', sequence: output.request.sequence, payload: null } as const;
+    engine.step({ kind: 'exchange-replied', exchange: output.exchange, message }, now);
+  }
+}
+
 const claimBeforeLeave: readonly Said[] = [
   { kind: 'alive', name: 'x', incarnation: 1, ip: '10.0.0.7' },
   { kind: 'alive', name: 'x', incarnation: 2, ip: '10.0.0.8' },
@@ -105,13 +127,21 @@ const claimBeforeLeave: readonly Said[] = [
 it('apart from the safeguards that Folkmoot adds, any messages in any order give the same members as in Serf', async () => {
   await fc.assert(
     fc.property(steps, ({ list }) => {
-      const engine = newEngine({ actsAtOnce: true });
+      // No probe begins in the few milliseconds that pass.
+      const engine = newEngine({ probeIntervalMs: 1e9, probeTimeoutMs: 1 });
+      let now = startedAt;
       const reference = new ReferenceSerf(self, selfIp);
       engine.step({ kind: 'start' }, startedAt);
       const claims = new Set<string>();
       for (const each of list) {
         for (const claim of claimsOf(each)) claims.add(claim);
-        const outputs = engine.step(inputOf(each), startedAt);
+        const outputs = [...engine.step(inputOf(each), now)];
+        if (each.kind === 'dead') outputs.push(...refuseConnections(engine, outputs, now));
+        if (each.kind === 'leave' && each.name === self) {
+          // Serf refutes at once, and Folkmoot after a probe timeout.
+          now += 1;
+          ackPings(engine, engine.step({ kind: 'timer' }, now), now);
+        }
         refer(reference, each);
         for (const { name, incarnation, ip } of movesIn(outputs, reference)) {
           expect(claims).toContain(`${name} #${incarnation} at ${ip}`);

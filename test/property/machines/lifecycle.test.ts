@@ -1,4 +1,4 @@
-/** After any messages in any order, the lifecycle machine agrees with an engine that follows Serf's plain rules. */
+/** After any messages in any order, the lifecycle machine agrees with a running node. */
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -145,7 +145,7 @@ function take(twins: Twins, each: Step): void {
 }
 
 it(
-  'apart from the safeguards that Folkmoot adds to Serf, lifecycleMachine has the status that a node lists',
+  'lifecycleMachine has the status that a node lists, given verified verdicts and no alive message that a tombstone covers',
   async () => {
     const taken = new Set<string>();
     const arrow = (from: string, to: string, event: string): string => `${from} > ${to} : ${event}`;
@@ -155,6 +155,8 @@ it(
         for (const each of list) {
           take(twins, each);
           expect(twins.decided, format(each)).toEqual(twins.known);
+          twins.verify();
+          expect(twins.decided, `${format(each)}, verified`).toEqual(twins.known);
         }
       }),
       { numRuns: runs },

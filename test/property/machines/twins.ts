@@ -1,4 +1,8 @@
-/** An engine, and beside it the lifecycle machine of each member, which is told what the engine is told. */
+/**
+ * An engine, and beside it the lifecycle machine of each member, which is told what the engine is told. No member ever
+ * answers a ping. A machine hears of another node's verdict when the engine has had the time to verify it, and not at
+ * all of an alive message that the member's tombstone covers.
+ */
 
 import { createActor } from 'xstate';
 import type { ActorRefFrom } from 'xstate';
@@ -9,6 +13,7 @@ import type { Output } from '../../../src/core/output.ts';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { LifecycleContext, LifecycleEvent } from '../../../src/machines/index.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
+import { profiles } from '../../../src/node/options/profiles.ts';
 import { names, newEngine, startedAt } from '../cluster/one-engine.ts';
 import type { Claim, Said } from '../cluster/one-engine.ts';
 import { hasReturned } from '../cluster/reference-serf.ts';
@@ -21,10 +26,16 @@ export interface Standing extends Pick<
   readonly status: string;
 }
 
+type Dead = Extract<LifecycleEvent, { readonly type: 'dead' }>;
+
 interface Twin {
   readonly actor: ActorRefFrom<typeof lifecycleMachine>;
   /** When the intent was heard that is kept for when it is a member. */
   keptSince: number;
+  /** The member's incarnation, also after SWIM has forgotten it. */
+  lastIncarnation: number;
+  /** The newest dead message that the engine has yet to verify. */
+  verdict: Dead | undefined;
 }
 
 export type Timeouts = Pick<
@@ -47,12 +58,17 @@ export class Twins {
 
   /** `onChange` hears of each change of a machine's state. */
   constructor(timeouts: Timeouts, onChange: (from: string, to: string, event: string) => void) {
-    this.#engine = newEngine({ ...timeouts, reapIntervalMs, actsAtOnce: true });
+    this.#engine = newEngine({ ...timeouts, reapIntervalMs });
     this.#timeouts = timeouts;
     this.#onChange = onChange;
     this.#engine.step({ kind: 'start' }, this.#now);
     for (const name of names) {
-      this.#twins.set(name, { actor: createActor(lifecycleMachine).start(), keptSince: 0 });
+      this.#twins.set(name, {
+        actor: createActor(lifecycleMachine).start(),
+        keptSince: 0,
+        lastIncarnation: 0,
+        verdict: undefined,
+      });
     }
   }
 
@@ -65,9 +81,20 @@ export class Twins {
     for (const [name, event, source] of heard) {
       // A push/pull that lists a known leave repeats it, and is no new intent.
       const isListed = source === 'push-pull' && event.type === 'leave-intent';
-      if (!isListed || this.decided.get(name)?.status !== 'left') this.#tell(name, event);
+      if (isListed && this.decided.get(name)?.status === 'left') continue;
+      if (event.type === 'dead') this.#tellOrHold(name, event, outputs);
+      else if (!this.#hasTombstone(name, event)) this.#tell(name, event);
     }
     for (const output of outputs) this.#hearOfMove(output);
+  }
+
+  /** Lets one probe interval pass if there are verdicts. By then they count, whatever the engine has done. */
+  verify(): void {
+    if (this.#twins.values().every(({ verdict }) => verdict === undefined)) return;
+    this.wait(profiles.lan.probeIntervalMs);
+    for (const [name, { verdict }] of this.#twins) {
+      if (verdict !== undefined) this.#tell(name, verdict);
+    }
   }
 
   /** A claim or an intent that is newer than what the engine knows. */
@@ -139,8 +166,29 @@ export class Twins {
     const before = twin.actor.getSnapshot();
     twin.actor.send(event);
     const after = twin.actor.getSnapshot();
+    if (after.context.node !== 'unknown') twin.lastIncarnation = after.context.incarnation;
+    if (!isLive(after.context)) twin.verdict = undefined;
     if (after.context.intent !== before.context.intent) twin.keptSince = this.#now;
     if (after.value !== before.value) this.#onChange(before.value, after.value, event.type);
+  }
+
+  #tellOrHold(name: string, dead: Dead, outputs: readonly Output[]): void {
+    const twin = this.#twins.get(name);
+    if (twin === undefined) return;
+    const { context } = twin.actor.getSnapshot();
+    const isVerdict =
+      dead.isOwn !== true && isLive(context) && dead.incarnation >= context.incarnation;
+    // Only a suspect may have been verified already.
+    const isVerified =
+      context.node === 'suspect' && outputs.some((output) => isFailureOf(name, output));
+    if (!isVerdict || isVerified) this.#tell(name, dead);
+    else if (dead.incarnation > (twin.verdict?.incarnation ?? -1)) twin.verdict = dead;
+  }
+
+  #hasTombstone(name: string, event: LifecycleEvent): boolean {
+    const twin = this.#twins.get(name);
+    if (event.type !== 'alive' || twin?.actor.getSnapshot().value !== 'left') return false;
+    return event.incarnation <= twin.lastIncarnation;
   }
 
   #eventsOf(claim: Said): readonly (readonly [string, LifecycleEvent])[] {
@@ -203,8 +251,10 @@ export class Twins {
 
   #hear(output: Output): void {
     if (output.kind !== 'fact') return;
-    const event = eventInTime(output.fact);
-    if (event !== undefined) this.#tell(output.fact.name, event);
+    const { kind, name, cause } = output.fact;
+    const isVerdict = kind === 'node-failed' && cause.kind === 'gossip';
+    const event = isVerdict ? this.#twins.get(name)?.verdict : eventInTime(output.fact);
+    if (event !== undefined) this.#tell(name, event);
     this.#hearOfMove(output);
   }
 
@@ -213,7 +263,7 @@ export class Twins {
     if (output.kind !== 'fact' || output.fact.kind !== 'node-joined') return;
     const { name, incarnation, address } = output.fact;
     const known = this.#twins.get(name)?.actor.getSnapshot().context;
-    if (known === undefined || known.node === 'alive' || known.node === 'suspect') return;
+    if (known === undefined || isLive(known)) return;
     this.#tell(name, { type: 'alive', incarnation, address: address.ip, isReclaimable: true });
   }
 
@@ -224,6 +274,14 @@ export class Twins {
       }
     }
   }
+}
+
+function isLive({ node }: LifecycleContext): boolean {
+  return node === 'alive' || node === 'suspect';
+}
+
+function isFailureOf(name: string, output: Output): boolean {
+  return output.kind === 'fact' && output.fact.kind === 'node-failed' && output.fact.name === name;
 }
 
 /** What the engine did without hearing anything. */

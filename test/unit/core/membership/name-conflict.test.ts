@@ -22,8 +22,6 @@ it.each([
   { mode: 'answers', leaves: true, options: {}, reports: 0, votes: 0 },
   { mode: 'silent', leaves: false, options: {}, reports: 0, votes: 0 },
   { mode: 'refuses', leaves: false, options: {}, reports: 0, votes: 0 },
-  // Serf's plain rules do not check the rival.
-  { mode: 'silent', leaves: false, options: { actsAtOnce: true }, reports: 1, votes: 1 },
 ] as const)(
   'a running node reports a rival that answers, and calls a vote only if votes are on: %j',
   ({ mode, leaves, options, reports, votes }) => {
