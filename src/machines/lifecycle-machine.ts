@@ -30,9 +30,12 @@ const effects = {
 };
 
 /**
- * Tracks the status of one member: alive, suspect, leaving, left, failed, or `none` (not a member). It applies the same
- * rules as a running node (`nodeMachine` and `memberMachine`). Send it the gossip messages about the member as events.
- * The machine has no timers, so send timeouts as events too.
+ * Tracks the status of one member: alive, suspect, leaving, left, failed, or `none` (not a member). It combines the
+ * rules of `nodeMachine` and `memberMachine`. Send it the gossip messages about the member as events. The machine has
+ * no timers, so send timeouts as events too.
+ *
+ * `dead` from another member and `suspicion-expired` are verdicts, which the machine takes at once. A running node first
+ * verifies them with its own pings. It also ignores an `alive` of a member that has left, unless its incarnation is higher.
  *
  * Alive, suspect and dead messages are ordered by incarnation. Join and leave intents are ordered by Lamport time.
  */

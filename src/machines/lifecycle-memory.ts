@@ -39,7 +39,10 @@ export type LifecycleEvent =
     }
   /** A suspect message: another node could not reach the member. */
   | { readonly type: 'suspect'; readonly incarnation: number }
-  /** A dead message. `isOwn` means that the member sent the message about itself, which signals a leave in SWIM. */
+  /**
+   * A dead message. `isOwn` means that the member sent the message about itself, which signals a leave in SWIM. Any
+   * other is a verdict, which a running node verifies with its own pings before it counts.
+   */
   | {
       readonly type: 'dead';
       readonly incarnation: number;
