@@ -21,6 +21,8 @@ export function nodeOf(process) {
 export class Copies {
   #partitions;
   #store;
+  /** The name of this server, once it is registered. */
+  node;
 
   constructor(partitions, store) {
     this.#partitions = partitions;
@@ -41,12 +43,19 @@ export class Copies {
     if (sentTo && holders.some((holder) => !sentTo.includes(processOf(holder)))) {
       this.#partitions.requestSync(partition);
     }
-    if (sentTo || holders.length <= 2) return appended;
-    // A copy that cannot catch up gives way, as long as two others remain.
+    if (sentTo) return appended;
     return appended.catch((error) => {
-      if (isUnwritable(error)) this.#partitions.reportBadCopy(partition, error);
+      if (isUnwritable(error) && this.#isSpare(partition))
+        this.#partitions.reportBadCopy(partition, error);
       throw error;
     });
+  }
+
+  /** A copy that cannot catch up gives way, but only if the other holders are a quorum. Otherwise a repair needs it. */
+  #isSpare(partition) {
+    const holders = this.#partitions.holdersOfPartition(partition).map(({ node }) => node);
+    const others = holders.filter((node) => node !== this.node);
+    return others.length >= 2 && this.#partitions.quorumOf(partition, others) <= others.length;
   }
 
   /** During its last `sync`, a holder takes no writes, but a read may need its answer. */

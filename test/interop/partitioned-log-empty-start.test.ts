@@ -18,7 +18,6 @@ it('new servers and one that has handed everything over start no partition empty
   await load.more(20);
   const { confirmed } = await load.end();
   await servers.stop(['a']);
-  await servers.untilForgotten('a');
   await servers.kill(['b', 'c', 'd']);
   await servers.startWithoutData(['a', 'e', 'f']);
   // One disk of three is a minority, which waits.

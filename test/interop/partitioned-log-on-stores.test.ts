@@ -29,7 +29,7 @@ describe.each([
   ['ZooKeeper', hasZooKeeper, async () => zooKeeperWorld(await ZooKeeperServer.start())],
 ])('on %s', (_, isInstalled, startWorld) => {
   it.runIf(isInstalled)(
-    'a partition neither starts empty nor serves from one copy of three, and resumes with two',
+    'a partition neither starts empty nor serves from one copy of three, resumes with two, and replaces the third',
     async () => {
       await using world = await startWorld();
       await using registry = (await world.open('user', { ttlMs })) as FolkmootRegistry;
@@ -56,6 +56,7 @@ describe.each([
 
       await servers.kill(['d', 'e', 'f']);
       await servers.start(['c']);
+      await servers.start(['g']);
       expect(await load.end()).toEqual({ confirmed, found: confirmed });
     },
     600_000,

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { diskCluster } from './disk-cluster.ts';
 import type { DiskSetting } from './disk-cluster.ts';
 
-it('the stop that takes last copies away says so, and the status names its server', async () => {
+it('the stop that takes last copies away says so, and the status names the servers that have them', async () => {
   const setting: DiskSetting = {
     nodes: ['a', 'b', 'c', 'd'],
     own: () => ({ startEmpty: 'if-new' }),
@@ -24,7 +24,7 @@ it('the stop that takes last copies away says so, and the status names its serve
   setting.open = undefined;
   await cluster.run(30_000);
   for (const one of partitions) {
-    expect(status('a').partitions[one]?.reason).toContain('bring back the disk of c, or');
+    expect(status('a').partitions[one]?.reason).toContain('bring back the disk of c or d, or');
   }
   await restart('cd');
   await cluster.run(5_000);

@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/registry/index.ts';
-import { encodeNote } from '../../src/registry/partitions/disk-note.ts';
 import { diskCluster } from './disk-cluster.ts';
 import type { DiskSetting } from './disk-cluster.ts';
 import { nodeOf } from './partitioned-cluster.ts';
@@ -25,14 +24,16 @@ describe('a new cluster', () => {
     expect(abc.map((name) => readinessOf(at(name).registry).isReady)).toEqual([true, true, true]);
   });
 
-  it('finishes after a power loss in its first acquire, when all founders are back', async () => {
+  it('finishes after a power loss in its first acquire, when most founders are back', async () => {
     const setting: DiskSetting = { nodes: abc, copies: 3, open: () => pause(60_000) };
     const { cluster, all, diskOf, restart, status, expectKept, write } = await diskCluster(setting);
     for (const name of abc) cluster.crash(name, { host: true });
     for (const name of abc) diskOf(name).set(0, new Set());
     setting.open = undefined;
-    await restart('ab');
-    expect(status('a').partitions.map(({ awaited }) => awaited)).toEqual(all.map(() => ['c']));
+    await restart('a');
+    expect(status('a').partitions.map(({ awaited }) => awaited)).toEqual(all.map(() => ['b', 'c']));
+    await restart('b');
+    expect(status('a').counts['no-holder']).toBe(0);
     await restart('c');
     write('confirmed');
     expectKept('confirmed', 3);
@@ -180,11 +181,14 @@ describe('with three copies', () => {
     const { cluster, at, status, warnings, restart } = await diskCluster({ nodes: abc, copies: 3 });
     cluster.crash('b');
     await cluster.run(5_000);
-    expect(at('a').partitions.quorumOf(0)).toBe(2);
+    expect(at('a').partitions.quorumOf(0, ['a', 'c'])).toBe(2);
     cluster.crash('c');
     await cluster.run(45_000);
     const text = `bring back the disk of b or c, or accept the loss with ${command}`;
-    expect([at('a').partitions.holds(0), at('a').partitions.quorumOf(0)]).toEqual([false, 2]);
+    expect([at('a').partitions.holds(0), at('a').partitions.quorumOf(0, ['a'])]).toEqual([
+      false,
+      2,
+    ]);
     expect(readinessOf(at('a').registry).status).toBe('starting');
     expect(status('a').partitions[0]).toMatchObject({
       conditions: ['no-holder'],
@@ -222,7 +226,7 @@ describe('with three copies', () => {
     cluster.add('d');
     await cluster.run(10_000);
     expect(holdersOf(0).sort()).toEqual(['c', 'd']);
-    expect(['c', 'd'].map((name) => at(name).partitions.quorumOf(0))).toEqual([2, 2]);
+    expect(['c', 'd'].map((name) => at(name).partitions.quorumOf(0, ['c', 'd']))).toEqual([2, 2]);
   });
 
   it('a server that has stopped breaks the tie after another has died', async () => {
@@ -260,7 +264,7 @@ describe('with three copies', () => {
     expectKept('confirmed', 3);
   });
 
-  it('a copy resumes beside the one holder to which the rest of its group has handed over', async () => {
+  it('disks whose notes of version 1 remember different groups go on with all records', async () => {
     const nodes = [...abc, 'd'];
     const setting: DiskSetting = { nodes, copies: 3 };
     const { cluster, all, diskOf, restart, expectKept } = await diskCluster(setting);
@@ -271,9 +275,10 @@ describe('with three copies', () => {
     const remembered: Record<string, string> = { a: 'ab', b: 'bd', c: 'bc', d: 'abcd' };
     const memberOf = (name: string): string => JSON.stringify([name, 'log']);
     setting.own = (name) => {
-      const groups = new Map(all.map((one) => [one, Array.from(remembered[name]!, memberOf)]));
-      const note = { member: memberOf(name), count: all.length, founders: undefined, groups };
-      return { note: encodeNote(note) };
+      const members = Array.from(remembered[name]!, memberOf);
+      const groups = all.map((one) => [one, ...members.keys()]);
+      const note = { version: 1, member: memberOf(name), count: all.length, members, groups };
+      return { note: JSON.stringify(note) };
     };
     await restart(nodes);
     await cluster.run(10_000);
@@ -352,18 +357,22 @@ describe('with three copies', () => {
 });
 
 describe('with one copy', () => {
-  it.each(['a', 'b'])('one holder goes on if the other, %s, dies during a move', async (dead) => {
-    const setting: DiskSetting = { nodes: ['a'], copies: 1 };
-    const { cluster, all, at, holdersOf } = await diskCluster(setting);
-    cluster.add('b');
-    await cluster.until(() => all.some((one) => holdersOf(one).length === 2));
-    await cluster.run(500);
-    const { partitions } = at(dead === 'a' ? 'b' : 'a');
-    const held = all.filter((one) => partitions.holds(one));
-    cluster.crash(dead);
-    await cluster.run(30_000);
-    expect(all.filter((one) => partitions.holds(one))).toEqual(held);
-  });
+  it.each(['a', 'b'])(
+    'one holder goes on if the other, %s, dies before a move is chosen',
+    async (dead) => {
+      const own = () => ({ sync: () => pause(2_000) });
+      const setting: DiskSetting = { nodes: ['a'], copies: 1, own };
+      const { cluster, all, at, holdersOf } = await diskCluster(setting);
+      cluster.add('b');
+      await cluster.until(() => all.some((one) => holdersOf(one).length === 2));
+      await cluster.run(500);
+      const { partitions } = at(dead === 'a' ? 'b' : 'a');
+      const held = all.filter((one) => partitions.holds(one));
+      cluster.crash(dead);
+      await cluster.run(30_000);
+      expect(all.filter((one) => partitions.holds(one))).toEqual(held);
+    },
+  );
 
   it('a restored file waits until it is given up, and then has the origin stored', async () => {
     const { cluster, calls, diskOf, restart, expectKept, write } = await diskCluster({
@@ -399,16 +408,4 @@ it('a disk without a note, on which only some partitions have a file, ends with 
     expect([status('a').counts['no-holder'], read('a', 3)]).toEqual([0, ['confirmed']]);
     cluster.crash('a');
   }
-});
-
-it('a server warns at its start if `stored` leaves out a partition that its note has', async () => {
-  const { cluster, diskOf, restart, warnings } = await diskCluster({ nodes: abc, copies: 3 });
-  cluster.crash('a');
-  await restart('a');
-  expect(warnings).toEqual([]);
-  cluster.crash('a');
-  diskOf('a').delete(3);
-  await restart('a');
-  const text = expect.stringContaining('list empty partitions too');
-  expect(warnings).toMatchObject([{ partitions: [3], text }]);
 });

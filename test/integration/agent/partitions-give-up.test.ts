@@ -56,7 +56,7 @@ it('doctor and the status name the missing disks and -give-up, which says what i
     [''],
     ['Partitions', 'Copies given up', 'Go on with'],
     ['0,1', 'b, c', 'the copy on a'],
-    ['2', 'any that are away', 'no data'],
+    ['2', 'b, c', 'no data'],
     [''],
   ]);
   await waitFor(() => partitions.status()?.counts['no-holder'] === 0);

@@ -1,8 +1,9 @@
-/** Servers that keep partitions on disks, and write and read them as the manual says. */
+/** Servers that keep partitions on disks, and write and read them with nothing but the quorums that the holders demand. */
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import type { OwnOptions } from '../../../src/registry/partitions/api.ts';
 import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
+import type { Note } from '../../../src/registry/partitions/disk-note.ts';
 import { Server, Time } from '../../unit/registry/partitions/world.ts';
 import { LaggingNetwork } from './lagging-network.ts';
 import type { NetworkOptions } from './lagging-network.ts';
@@ -22,16 +23,16 @@ export interface FleetOptions extends NetworkOptions {
   readonly saveMs?: number;
   /** How late each server hears of the others. The list repeats. */
   readonly lagsMs: readonly number[];
-  /** Whether the senders leave out the list of nodes that `quorumOf` takes. */
-  readonly omitsAsked?: boolean;
 }
 
 export interface Disk {
   /** The name of the server that uses it, or has used it last. */
   name: string;
   server?: Server | undefined;
-  starts: number;
-  note?: string;
+  text?: string | undefined;
+  note?: Note | undefined;
+  /** A full disk takes no records and no note. A slow one needs 4 s for a note. */
+  fault?: 'full' | 'full but for the note' | 'slow' | undefined;
   /** The records of each partition. */
   readonly files: Map<number, Set<number>>;
 }
@@ -40,18 +41,16 @@ export function isInMaintenance({ instance }: Server): boolean {
   return instance.mode === 'maintenance';
 }
 
-function copyCountOf(note: string | undefined): number {
-  return note === undefined ? 0 : parseNote('note', note).groups.size;
-}
-
 export class DiskFleet {
   readonly time = new Time();
   readonly network: LaggingNetwork;
   readonly disks: Disk[] = [];
   /** The files that were being copied while the note said that they were whole. */
   readonly trustedHalves: string[] = [];
-  /** When a server last finished a copy, or began or ceased to hold a partition. */
-  changedAt = 0;
+  /** The ids of all clusters that a note has ever had. */
+  readonly clusters = new Set<string>();
+  /** What the servers that start from now on give `own`. */
+  startEmpty: OwnOptions['startEmpty'];
   readonly #options: FleetOptions;
   #serial = 0;
 
@@ -69,7 +68,7 @@ export class DiskFleet {
   }
 
   async add({ isBehindCut = false } = {}): Promise<void> {
-    const disk = { name: `n${this.disks.length}`, starts: 0, files: new Map() };
+    const disk = { name: `n${this.disks.length}`, files: new Map() };
     this.disks.push(disk);
     if (isBehindCut) this.network.putBehindCut(disk.name);
     await this.start(disk);
@@ -79,13 +78,8 @@ export class DiskFleet {
     const { count, copies, lagsMs } = this.#options;
     const server = new Server(this.time, disk.name, { count, copies });
     disk.server = server;
-    disk.starts += 1;
     server.change({ epoch: (this.#serial += 1) });
     this.network.join(server, lagsMs[this.disks.indexOf(disk) % lagsMs.length]!);
-    server.partitions.holders$.subscribe(() => (this.changedAt = this.time.now()));
-    server.partitions.transition$.subscribe(({ from }) => {
-      if (from === 'handing-over') this.changedAt = this.time.now();
-    });
     await server.partitions.own(this.#callsOf(disk, server));
   }
 
@@ -100,7 +94,11 @@ export class DiskFleet {
   /** Returns the record if it is confirmed. */
   write(through: Server, partition: number): number | undefined {
     const record = (this.#serial += 1);
-    const { answering, quorum } = this.#ask(through, partition);
+    const { answering, quorum } = this.#ask(
+      through,
+      partition,
+      ({ fault }) => !fault?.startsWith('full'),
+    );
     for (const { files, server } of answering) {
       const isReached = ({ node }: ServiceInstance) => answering.some(({ name }) => name === node);
       files.get(partition)!.add(record);
@@ -114,19 +112,20 @@ export class DiskFleet {
   /** The records that a read can miss, if the holders answer in the worst order. `undefined` if the read fails. */
   read(through: Server, partition: number, records: readonly number[]): number[] | undefined {
     const { answering, quorum } = this.#ask(through, partition);
-    const needed = Math.max(quorum, through.partitions.holdersOfPartition(partition).length - 1);
-    if (answering.length < needed) return undefined;
+    if (answering.length < quorum) return undefined;
     const lacking = (record: number) =>
       answering.filter(({ files }) => !files.get(partition)!.has(record));
-    return records.filter((record) => lacking(record).length >= needed);
+    return records.filter((record) => lacking(record).length >= quorum);
   }
 
-  #ask(through: Server, partition: number) {
+  #ask(through: Server, partition: number, isAble: (disk: Disk) => boolean = () => true) {
     const holders = through.partitions.holdersOfPartition(partition);
-    const answering = holders.flatMap((holder) => this.#holding(through, holder, partition) ?? []);
-    const asked = this.#options.omitsAsked ? [] : holders.map(({ node }) => node);
+    const answering = holders
+      .flatMap((holder) => this.#holding(through, holder, partition) ?? [])
+      .filter(isAble);
+    const asked = holders.map(({ node }) => node);
     const quorums = answering.map(({ server }) => server.partitions.quorumOf(partition, asked));
-    return { answering, quorum: Math.max(2, ...quorums) };
+    return { answering, quorum: Math.max(1, ...quorums) };
   }
 
   #holding(from: Server, { node }: ServiceInstance, partition: number) {
@@ -143,38 +142,44 @@ export class DiskFleet {
       await this.time.pause(ms);
       if (disk.server !== server) throw new Error('the process has ended');
     };
-    const fileOf = (holder: ServiceInstance, partition: number): Set<number> => {
-      const file = this.#holding(server, holder, partition)?.files.get(partition);
-      if (file === undefined) throw new Error('ECONNREFUSED');
-      return file;
+    const diskOf = (holder: ServiceInstance, partition: number): Disk => {
+      const other = this.#holding(server, holder, partition);
+      if (other === undefined) throw new Error('ECONNREFUSED');
+      return other;
+    };
+    const store = (target: Disk, partition: number, records: Set<number>): void => {
+      const file = target.files.get(partition);
+      if (target.fault?.startsWith('full') && !file?.isSupersetOf(records))
+        throw new Error('ENOSPC');
+      target.files.set(partition, records.union(file ?? records));
     };
     return {
       id: 'log',
       stored: [...files.keys()],
-      note: disk.note,
+      note: disk.text,
+      ...(this.startEmpty && { startEmpty: this.startEmpty }),
       saveNote: async (text) => {
-        await work(saveMs);
-        if (copyCountOf(text) > copyCountOf(disk.note)) this.changedAt = this.time.now();
-        disk.note = text;
+        await work(disk.fault === 'slow' ? 4_000 : saveMs);
+        if (disk.fault === 'full') throw new Error('ENOSPC');
+        [disk.text, disk.note] = [text, parseNote('note', text)];
+        if (disk.note.cluster) this.clusters.add(disk.note.cluster);
       },
-      acquire: async (partition, { from }) => {
-        const isNoted = disk.note && parseNote('note', disk.note).groups.has(partition);
-        if (isNoted && !files.has(partition)) this.trustedHalves.push(`${disk.name} ${partition}`);
-        const file = files.get(partition) ?? new Set();
-        files.set(partition, file);
-        const records = from.flatMap((holder) => [...fileOf(holder, partition)]);
+      acquire: async (partition, { from, origin }) => {
+        if (!files.has(partition)) {
+          if (origin === 'stored') throw new Error('ENOENT');
+          const isNoted = disk.note?.rows.get(partition)?.copy === 'whole';
+          if (isNoted) this.trustedHalves.push(`${disk.name} ${partition}`);
+        }
+        store(disk, partition, new Set());
+        const records = from.flatMap((one) => [...diskOf(one, partition).files.get(partition)!]);
         await work(from.length > 0 ? copyMs : ownOf(opensMs));
-        if (!this.#options.isCopyBuffered) for (const holder of from) fileOf(holder, partition);
-        for (const record of records) file.add(record);
-        this.changedAt = this.time.now();
+        if (!this.#options.isCopyBuffered) for (const holder of from) diskOf(holder, partition);
+        store(disk, partition, new Set(records));
       },
       sync: async (partition, { to }) => {
-        const records = [...(files.get(partition) ?? [])];
+        const records = new Set(files.get(partition));
         await work(ownOf([syncMs].flat()));
-        for (const holder of to) {
-          const file = fileOf(holder, partition);
-          for (const record of records) file.add(record);
-        }
+        for (const holder of to) store(diskOf(holder, partition), partition, records);
       },
       release: (partition) => files.delete(partition),
     };

@@ -1,17 +1,12 @@
-/** With three copies or more on disks, a read has every confirmed record or fails, and a majority of the disks serves. */
+/** With data on disks, a read has every confirmed record or fails, and a majority of the disks serves. */
 
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { play } from '../../unit/registry/partitions/scene.ts';
-import { livenessStories } from './needless-wait-stories.ts';
-import { newClusterStories } from './new-cluster-stories.ts';
-import { newcomerStories } from './newcomer-stories.ts';
 import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
 import type { Outcome, QuorumStory, Step } from './quorum-story.ts';
-import { safetyStories } from './stale-read-stories.ts';
 
 const step = fc.tuple(
   fc.constantFrom(...actions, 'start', 'cut', 'add'),
@@ -19,7 +14,7 @@ const step = fc.tuple(
   fc.constantFrom(settledMs, 0, 300, 1_000, 4_000, 12_000, settledMs),
 );
 const fields = {
-  copies: fc.constantFrom(3, 3, 3, 4, 5),
+  copies: fc.constantFrom(3, 3, 3, 2, 2, 1, 4, 5),
   spare: fc.nat(2),
   copyMs: fc.constantFrom(50, 2_500),
   lagsMs: fc.array(fc.constantFrom(1, 50, 300), { minLength: 1, maxLength: 3 }),
@@ -69,8 +64,30 @@ const lateFounder = fc.record({
   ...creation,
   steps: fc.tuple(cutOff(1, 2), heir, heir, heir, heir, cutOff(7, 15), newcomer),
 });
+const rapid = fc.record({
+  ...fields,
+  ...slowDisks,
+  steps: fc.array(
+    stepOf(
+      [
+        'add',
+        'remove',
+        'cut',
+        'cut',
+        'crash',
+        'start',
+        'fill disk',
+        'slow disk',
+        'power loss of all',
+      ],
+      [100, 300, 600, 1_000, 2_700, 4_000, 16_000, 19_000],
+    ),
+    { minLength: 6, maxLength: 12 },
+  ),
+});
 const stories = fc.oneof(
   { arbitrary: anyFaults, weight: 5 },
+  { arbitrary: rapid, weight: 3 },
   { arbitrary: cutDuringMove, weight: 2 },
   fc.record(creation),
   cutDuringCreation,
@@ -84,53 +101,28 @@ beforeEach(() => void (Math.random = () => 0.5));
 afterEach(() => void (Math.random = random));
 
 /** Returns the sums of all stories. */
-async function assertNone(
-  faults: 'staleReads' | 'needlessWaits',
-  examples: readonly QuorumStory[],
-): Promise<Outcome['counts']> {
-  const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 };
+async function assertNone(faults: 'staleReads' | 'needlessWaits'): Promise<Outcome['counts']> {
+  const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0, merges: 0 };
   const property = fc.property<[QuorumStory]>(stories, async (story) => {
     const outcome = await playQuorumStory(story);
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];
     expect(outcome[faults].slice(0, 1)).toEqual([]);
   });
-  const numRuns = examples.length + cases(200);
-  await fc.assert(property, { numRuns, examples: examples.map((story) => [story]) });
+  await fc.assert(property, { numRuns: cases(300) });
   return sums;
 }
 
-describe('under crashes, power losses, cuts, new names, planned restarts, and added and removed servers', () => {
+describe('under cuts at any moment, crashes, power losses, full, slow and lost disks, new names, and added and removed servers', () => {
   it('no read of a partition succeeds without a record that was confirmed before it began', async () => {
-    const examples = [...safetyStories, ...newcomerStories, ...newClusterStories];
-    const { reads, failedReads } = await assertNone('staleReads', examples);
-    expectOverall(() => expect([reads > failedReads, failedReads > 0]).toEqual([true, true]));
+    const { reads, failedReads, merges } = await assertNone('staleReads');
+    expectOverall(() =>
+      expect([reads > failedReads, failedReads > 0, merges > 0]).toEqual([true, true, true]),
+    );
   });
 
-  it('a partition has a holder whenever most of its disks reach each other, and after each allowed stop', async () => {
-    const { majorities, allowedStops } = await assertNone('needlessWaits', livenessStories);
-    expectOverall(() => expect([majorities > 500, allowedStops > 10]).toEqual([true, true]));
+  it('a partition has a holder wherever most of its group is, names what it waits for, and waits for nothing once all disks are back', async () => {
+    const { majorities, allowedStops } = await assertNone('needlessWaits');
+    expectOverall(() => expect([majorities > 500, allowedStops > 5]).toEqual([true, true]));
   });
-});
-
-it('a quorum has most of the group, even if all other holders that the sender has asked answer', async () => {
-  const held = (names: readonly string[]) => names.map((name) => `${name} held`).join(', ');
-  const property = fc.property(
-    fc.subarray(['a', 'b', 'c', 'd'], { minLength: 2 }),
-    fc.nat(2),
-    fc.subarray(['x', 'y', 'z']),
-    fc.subarray(['x', 'y', 'z']),
-    async (others, lost, strangers, replaced) => {
-      const copies = others.length + 1;
-      const left = others.slice(Math.min(lost, Math.floor((copies - 1) / 2)));
-      const { server } = await play([
-        { copies, see: held(others), own: { stored: [] } },
-        { see: held([...left, ...strangers]), sync: 'hangs' },
-      ]);
-      const quorum = server.partitions.quorumOf(0, ['me', ...others, ...replaced]);
-      const outside = new Set([...strangers, ...replaced]).size;
-      expect(quorum - outside).toBe(Math.floor(copies / 2) + 1);
-    },
-  );
-  await fc.assert(property, { numRuns: cases(100) });
 });

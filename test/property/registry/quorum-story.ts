@@ -1,9 +1,15 @@
 /** Plays faults on a fleet with disks, and notes each stale read and each partition that waits without need. */
 
-import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
+import {
+  compareEpochs,
+  diskOf,
+  majorityOf,
+  replicasOf,
+  unknownRow,
+} from '../../../src/registry/partitions/agreement.ts';
+import type { Row } from '../../../src/registry/partitions/agreement.ts';
 import { DiskFleet, isInMaintenance } from './disk-fleet.ts';
 import type { Disk, FleetOptions } from './disk-fleet.ts';
-import { PartitionDisks } from './partition-disks.ts';
 
 export const actions = [
   'crash',
@@ -23,6 +29,12 @@ export const actions = [
   'maintenance',
   'end maintenance',
   'add behind the cut',
+  'fill disk',
+  'slow disk',
+  'mend disks',
+  'lose disk',
+  'lose file',
+  'give up',
 ] as const;
 
 /** `pick` chooses a server. For a cut, its bits choose several. */
@@ -37,9 +49,13 @@ export interface QuorumStory extends Omit<FleetOptions, 'count'> {
 }
 
 export interface Outcome {
+  /** Also has the confirmed records that are missing in the end. */
   readonly staleReads: string[];
   readonly needlessWaits: string[];
-  readonly counts: Record<'reads' | 'failedReads' | 'majorities' | 'allowedStops', number>;
+  readonly counts: Record<
+    'reads' | 'failedReads' | 'majorities' | 'allowedStops' | 'merges',
+    number
+  >;
 }
 
 /** Long enough for a stop, a failure, `graceMs` and a copy. */
@@ -57,19 +73,18 @@ class Stage {
   readonly outcome: Outcome = {
     staleReads: [],
     needlessWaits: [],
-    counts: { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0 },
+    counts: { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0, merges: 0 },
   };
   readonly #story: QuorumStory;
   readonly #fleet: DiskFleet;
   readonly #confirmed = all.map((): number[] => []);
-  readonly #disksOf: readonly PartitionDisks[];
   #step = 'the start';
-  #hasLostFounder = false;
+  #hasLostData = false;
+  #hasGivenUp = false;
 
   constructor(story: QuorumStory) {
     this.#story = story;
     this.#fleet = new DiskFleet({ ...story, count: all.length });
-    this.#disksOf = all.map((one) => new PartitionDisks(this.#fleet, one, story.copies));
   }
 
   async play(): Promise<void> {
@@ -77,8 +92,9 @@ class Stage {
     for (let made = 0; made < copies + spare; made += 1) await this.#fleet.add();
     await this.#pass(startMs);
     const recovery: Step[] = [
+      ['mend disks', 0, 0],
       ['heal', 0, 21_000],
-      ['start all', 0, settledMs],
+      ['start all', 0, 2 * settledMs],
     ];
     for (const [at, [action, pick, waitMs]] of [...steps, ...recovery].entries()) {
       this.#step = `step ${at} (${action})`;
@@ -86,7 +102,9 @@ class Stage {
       await this.#pass(waitMs);
       if (waitMs >= settledMs) this.#demandHolders();
     }
-    if (!this.#hasLostFounder) this.#demandAllCopies();
+    if (this.#hasLostData) await this.#act('give up', 0).then(() => this.#pass(2 * settledMs));
+    for (const partition of all) this.#demandAllCopies(partition);
+    this.outcome.counts.merges = Number(this.#fleet.clusters.size > 1);
     for (const file of this.#fleet.trustedHalves)
       this.outcome.staleReads.push(`a crash would have let the half-copied file ${file} serve`);
     for (const disk of this.#fleet.disks) this.#fleet.end(disk, 'crashed');
@@ -95,11 +113,7 @@ class Stage {
   async #act(action: Step[0], pick: number): Promise<void> {
     const fleet = this.#fleet;
     const { running } = fleet;
-    // The manual's exception: as many unused disks as `copies` that meet alone.
-    const unusedCount = fleet.disks.filter(({ note }) => note === undefined).length;
-    const areManyUnused = unusedCount >= this.#story.copies;
-    const mayStartUnused = !areManyUnused || (action === 'start all' && !fleet.network.isCut);
-    const down = fleet.disks.filter(({ server, note }) => !server && (note || mayStartUnused));
+    const down = fleet.disks.filter(({ server }) => !server);
     const [up, off] = [running[pick % running.length], down[pick % down.length]];
     switch (action) {
       case 'crash':
@@ -109,24 +123,18 @@ class Stage {
       case 'power loss of all':
         return running.forEach((disk) => fleet.end(disk, 'silent'));
       case 'start under a new name':
-        // Only its note tells the others that this is the same disk.
-        if (off && !off.note && !this.#disksOf.every(({ isCreated }) => isCreated))
-          this.#hasLostFounder = true;
         return off && fleet.start(Object.assign(off, { name: `${off.name}x` }));
       case 'start':
         return off && fleet.start(off);
       case 'start all':
         await this.#act('end maintenance', pick);
         for (const disk of down) await fleet.start(disk);
-        // They meet the others before the next cut.
-        if (areManyUnused && down.length > 0) fleet.changedAt = fleet.time.now();
         return;
       case 'end maintenance':
         for (const { server } of running)
           if (isInMaintenance(server)) server.change({ mode: 'serving' });
         return;
       case 'cut':
-        await this.#untilCalm();
         return fleet.network.cut(
           fleet.disks.flatMap(({ name }, at) => ((pick >> at) & 1 ? name : [])),
         );
@@ -146,32 +154,44 @@ class Stage {
         return this.#stopIfAllowed(pick);
       case 'add':
       case 'add behind the cut':
-        return this.#add(action !== 'add' && fleet.network.isCut, unusedCount);
+        if (fleet.disks.length < disksMax) await fleet.add({ isBehindCut: action !== 'add' });
+        return;
+      case 'fill disk':
+      case 'slow disk':
+        if (up) up.fault = action === 'fill disk' ? 'full' : 'slow';
+        return;
+      case 'mend disks':
+        return fleet.disks.forEach((disk) => (disk.fault = undefined));
+      case 'lose disk':
+      case 'lose file':
+        return up && this.#lose(up, action === 'lose disk' ? all : [pick % all.length]);
+      case 'give up':
+        if (up?.server.partitions.giveUp().length) this.#hasGivenUp = true;
+        return;
       default:
         return action satisfies never;
     }
   }
 
-  async #add(isBehindCut: boolean, unusedCount: number): Promise<void> {
-    const fleet = this.#fleet;
-    const meetsOlder = fleet.running.some(
-      ({ name, note }) => note && fleet.network.wouldMeet(name, isBehindCut),
-    );
-    const mayStart = meetsOlder || unusedCount + 1 < this.#story.copies;
-    if (mayStart && fleet.disks.length < disksMax) await fleet.add({ isBehindCut });
-  }
-
-  /** The manual's exception: a cut within a second of a change of holders. */
-  async #untilCalm(): Promise<void> {
-    const fleet = this.#fleet;
-    const deadline = fleet.time.now() + 4 * settledMs;
-    while (fleet.time.now() - fleet.changedAt < 1_000) {
-      if (fleet.time.now() > deadline)
-        return void this.outcome.needlessWaits.push(
-          `before ${this.#step}, the holders never settle`,
-        );
-      await this.#pass(250);
+  /** One loss is all that each group can outlast. A record of which it takes the only copy is no longer expected. */
+  #lose(disk: Disk, partitions: readonly number[]): void {
+    if (this.#hasLostData) return;
+    this.#hasLostData = true;
+    for (const partition of partitions) {
+      const others = this.#fleet.disks.filter((other) => other !== disk);
+      const file = disk.files.get(partition);
+      const isKept = (record: number): boolean =>
+        !file?.has(record) || others.some(({ files }) => files.get(partition)?.has(record));
+      this.#confirmed[partition] = this.#confirmed[partition]!.filter(isKept);
+      disk.files.delete(partition);
+      disk.server?.partitions.reportBadCopy(partition);
     }
+    // A file that vanishes before its copy is finished cannot be reported, so that server restarts too.
+    const isCopying = partitions.some(
+      (one) => disk.server?.partitions.stateOf(one) === 'acquiring',
+    );
+    if (partitions === all || isCopying) this.#fleet.end(disk, 'crashed');
+    if (partitions === all) disk.text = disk.note = undefined;
   }
 
   #stop(disk: Disk, isPlanned: boolean): void {
@@ -179,10 +199,7 @@ class Stage {
     if (server?.instance.mode !== 'serving') return;
     if (isPlanned) void server.partitions.planRestart();
     void server.stop().then(() => {
-      if (disk.server !== server) return;
-      // The end of a hand-over can fall between two looks.
-      for (const disks of this.#disksOf) disks.update();
-      this.#fleet.end(disk, 'left');
+      if (disk.server === server) this.#fleet.end(disk, 'left');
     });
   }
 
@@ -203,7 +220,7 @@ class Stage {
     const disk = running[pick % running.length];
     const servers = disk?.server.partitions.status()?.servers ?? [];
     if (!disk || !servers.find(({ node }) => node === disk.name)?.canStop) return;
-    if (running.some(({ server }) => server.instance.mode !== 'serving')) return;
+    if (running.some(({ server, fault }) => server.instance.mode !== 'serving' || fault)) return;
     const served = all.filter((one) => this.#fleet.holdersOf(one).length > 0);
     if (pick % 2 === 0) this.#fleet.end(disk, 'silent');
     else this.#stop(disk, true);
@@ -212,43 +229,56 @@ class Stage {
     for (const partition of served) this.#demandHolder(partition);
   }
 
+  /** The latest row in any note. */
+  #rowOf(partition: number): Row {
+    const rows = this.#fleet.disks.flatMap(({ note }) => note?.rows.get(partition) ?? []);
+    return rows.sort(compareEpochs).at(-1) ?? unknownRow;
+  }
+
+  /** A partition has a holder where most of its group is, and elsewhere its replicas name a disk that they do not reach. */
   #demandHolders(): void {
-    const { running, network } = this.#fleet;
-    const reaches = (from: string, to: string): boolean => {
-      const server = network.reach(from, to);
-      return server !== undefined && !isInMaintenance(server);
-    };
+    const { running, network, clusters } = this.#fleet;
+    if (clusters.size !== 1 || this.#hasLostData || this.#hasGivenUp) return;
     for (const partition of all) {
-      const meetsMost = ({ name }: Disk): boolean =>
-        this.#disksOf[partition]!.areMost((disk) => reaches(name, disk.name));
-      const mayWait = this.#hasLostFounder && !this.#disksOf[partition]!.isCreated;
-      if (mayWait || !running.some(meetsMost)) continue;
-      this.outcome.counts.majorities += 1;
-      this.#demandHolder(partition);
+      const row = this.#rowOf(partition);
+      const isIn = (members: readonly string[], { note }: Disk): boolean =>
+        members.some((member) => diskOf(member) === note?.disk);
+      for (const { name, server } of running.filter((disk) => isIn(replicasOf(row.group), disk))) {
+        const near = running.filter((disk) => network.reach(name, disk.name));
+        if (near.some(({ fault, server: one }) => fault || one.instance.mode !== 'serving'))
+          continue;
+        const members = near.filter((disk) => isIn(row.group, disk));
+        if (members.length >= majorityOf(row.group) && row.missed.length === 0) {
+          this.outcome.counts.majorities += 1;
+          this.#demandHolder(partition);
+        }
+        const { holders, awaited } = server.partitions.status()!.partitions[partition]!;
+        const isNamed = awaited.some((node) => !network.reach(name, node));
+        if (holders.length === 0 && !isNamed)
+          this.outcome.needlessWaits.push(
+            `after ${this.#step}, ${name} names no disk for ${partition}`,
+          );
+      }
     }
   }
 
-  /** One holder is not enough for a quorum, so with all disks back, the owners must be able to fetch from it. */
-  #demandAllCopies(): void {
-    const needed = Math.min(this.#story.copies, this.#fleet.running.length);
-    for (const partition of all) {
-      const { length } = this.#fleet.holdersOf(partition);
-      if (length < needed)
-        this.outcome.needlessWaits.push(`at the end, partition ${partition} has ${length} holders`);
-      else if (length >= this.#story.copies) this.#demandPlainQuorum(partition);
-    }
-  }
-
-  /** A disk that is remembered without need, or a precaution that has not ended, would make the next fault an outage. */
-  #demandPlainQuorum(partition: number): void {
+  /** With all disks back and sound, nothing waits or moves, each holder has each record, and the claims have no rows. */
+  #demandAllCopies(partition: number): void {
+    const { needlessWaits, staleReads } = this.outcome;
+    const holders = this.#fleet.holdersOf(partition);
     const { copies } = this.#story;
-    for (const { name, note, server } of this.#fleet.holdersOf(partition)) {
-      const size = parseNote('note', note).groups.get(partition)?.length;
-      const quorum = server.partitions.quorumOf(partition);
-      if (size === copies && quorum === Math.floor(copies / 2) + 1) continue;
-      this.outcome.needlessWaits.push(
-        `at the end, ${name} needs ${quorum} of ${size} disks for partition ${partition}`,
-      );
+    if (holders.length !== copies)
+      needlessWaits.push(`at the end, partition ${partition} has ${holders.length} holders`);
+    const asked = holders.map(({ name }) => name);
+    for (const { name, server, files } of holders) {
+      const quorum = server.partitions.quorumOf(partition, asked);
+      const { reason } = server.partitions.status()!.partitions[partition]!;
+      if (quorum !== Math.floor(copies / 2) + 1 || reason !== '' || server.claim?.rows.length)
+        needlessWaits.push(
+          `at the end, ${name} needs ${quorum} answers for ${partition}: ${reason}`,
+        );
+      if (this.#confirmed[partition]!.some((record) => !files.get(partition)!.has(record)))
+        staleReads.push(`at the end, ${name} lacks records of partition ${partition}`);
     }
   }
 
@@ -263,20 +293,19 @@ class Stage {
       const tickMs = Math.min(ms - passed, 50 + passed / 3);
       await this.#fleet.time.run(tickMs);
       passed += tickMs;
-      for (const partition of all) {
-        this.#use(partition);
-        this.#disksOf[partition]!.update();
-      }
+      for (const partition of all) this.#use(partition);
     }
   }
 
   #use(partition: number): void {
     const { counts, staleReads } = this.outcome;
     const confirmed = this.#confirmed[partition]!;
+    // Giving up ends the promise, and so do unused disks that meet alone. No record may be lost even so.
+    const isPromised = !this.#hasGivenUp && this.#fleet.clusters.size <= 1;
     for (const { name, server } of this.#fleet.running) {
       const missed = this.#fleet.read(server, partition, confirmed);
       counts[missed === undefined ? 'failedReads' : 'reads'] += 1;
-      if (missed?.length)
+      if (missed?.length && isPromised)
         staleReads.push(`after ${this.#step}, ${name} reads partition ${partition}`);
     }
     // The servers take turns, so each side of a cut tries to write.

@@ -7,7 +7,7 @@ import type { Step } from './scene.ts';
 
 const away = (ms: number): Step => ({ see: 'a old', ms });
 const back = (ms: number, acquire: 'hangs' | 'works' = 'hangs'): Step => ({
-  see: 'a held enough',
+  see: 'a held',
   acquire,
   ms,
 });

@@ -1,0 +1,157 @@
+/**
+ * Compares the group of one partition with the registry's view, and says when its copies should serve. That view can be
+ * wrong. A mistake here makes requests fail or data move, but cannot hide a confirmed record.
+ */
+
+import {
+  compareEpochs,
+  diskOf,
+  epochs,
+  hasDisk,
+  isWitness,
+  majorityOf,
+  mayStart,
+  nodeOf,
+  replicasOf,
+  rowsOf,
+  sendersMinOf,
+} from './agreement.ts';
+import type { Group, Heard, Member, Row } from './agreement.ts';
+import type { PartitionOrigin } from './api.ts';
+import type { PartitionView } from './partition-view.ts';
+import type { Peer } from './peers.ts';
+
+/** One partition, as this disk sees it at one moment. */
+export interface Sight {
+  readonly view: PartitionView;
+  /** The listed instances of this disk's cluster, by their disks. */
+  readonly disks: ReadonlyMap<string, Peer>;
+  readonly partition: number;
+  readonly row: Row;
+  readonly heard: Heard;
+}
+
+/** Where an `acquire` gets its data. */
+export interface Plan {
+  readonly origin: PartitionOrigin;
+  readonly sources: readonly Peer[];
+}
+
+export class GroupHealth {
+  readonly sight: Sight;
+  readonly replicas: Group;
+  /** All that hold the partition, best first. That includes new copies, which are not in the group yet. */
+  readonly holders: readonly Peer[];
+  /** The replicas that are not known to be lost. */
+  readonly #intact: Group;
+
+  constructor(sight: Sight) {
+    this.sight = sight;
+    this.replicas = replicasOf(sight.row.group);
+    this.holders = sight.view.holders.peersOf(sight.partition);
+    this.#intact = this.replicas.filter((member) => !this.isLost(member));
+  }
+
+  /** Whether enough of the group is listed to take requests, to choose another group, or to restore its copies. */
+  get isAlive(): boolean {
+    const { row } = this.sight;
+    const listed = (members: Group): number => members.filter((one) => this.peerOf(one)).length;
+    const intact = this.#intact;
+    const needed = Math.min(sendersMinOf(row), intact.length);
+    return listed(row.group) >= majorityOf(row.group) && listed(intact) >= needed;
+  }
+
+  /** Whether most of the group has said that it knows no later epoch. */
+  get isConfirmed(): boolean {
+    const { row, heard } = this.sight;
+    return rowsOf(row.group, row, heard).length >= majorityOf(row.group);
+  }
+
+  /** Whether the group can get no further unless a disk returns or recovers. */
+  get isBlocked(): boolean {
+    const { row } = this.sight;
+    if (!this.isAlive || (row.voted && !this.isViable(row.voted.next))) return true;
+    const able = this.#intact.filter((member) => this.peerOf(member) && !this.isFailing(member));
+    return able.length < sendersMinOf(row) && this.holding.length < this.replicas.length;
+  }
+
+  /** The intact replicas that hold the partition. One that is critical or in maintenance takes no requests, but votes. */
+  get holding(): readonly Peer[] {
+    const intact = this.#intact;
+    return this.holders.filter(({ member }) => hasDisk(intact, member));
+  }
+
+  get serving(): readonly Peer[] {
+    return this.holding.filter(({ isUsable }) => isUsable);
+  }
+
+  peerOf(member: Member): Peer | undefined {
+    return this.sight.disks.get(diskOf(member));
+  }
+
+  isFailing(member: Member): boolean {
+    return this.peerOf(member)?.claim.failing.has(this.sight.partition) === true;
+  }
+
+  isLost(member: Member): boolean {
+    const { row, heard } = this.sight;
+    if (hasDisk(row.missed, member)) return true;
+    const said = heard.get(diskOf(member));
+    if (said?.copy !== 'lost' || compareEpochs(said, row) !== 0) return false;
+    // A disk that is away, or holds the partition again, may have restored its copy since it said so.
+    const peer = this.peerOf(member);
+    return peer !== undefined && !this.holders.includes(peer);
+  }
+
+  /** Whether a member of the next group is worth waiting for. */
+  isExpected(member: Member): boolean {
+    const peer = this.peerOf(member);
+    if (peer === undefined || isWitness(member)) return peer !== undefined;
+    if (!peer.isUsable || this.isLost(member)) return false;
+    return this.holders.includes(peer) || this.ownersWith(peer).includes(peer);
+  }
+
+  isViable(next: Group): boolean {
+    return next.filter((member) => this.isExpected(member)).length >= majorityOf(next);
+  }
+
+  /** The owners, if `willing` takes back a partition for which it has given way. One that follows no groups never joins. */
+  ownersWith(willing?: Peer): readonly Peer[] {
+    const owners = this.sight.view.assignment.ownersOf(this.sight.partition, willing?.key);
+    return owners.map(({ peer }) => peer).filter(({ claim }) => claim.disk !== undefined);
+  }
+
+  /** `undefined` if the `acquire` of this disk has to wait. `isBad` says that it has a file which was reported bad. */
+  planFor(self: Member, isBad: boolean): Plan | undefined {
+    const { row, heard } = this.sight;
+    if (!this.isConfirmed || !this.isAlive) return undefined;
+    const holding = this.holding.filter(({ member }) => member !== self);
+    if (row.copy === 'lost') return this.#restoringFrom(holding, isBad);
+    const usable = holding.filter(({ isUsable }) => isUsable);
+    const fetching = { origin: 'holders', sources: usable.length > 0 ? usable : holding } as const;
+    if (row.copy === 'whole' || mayStart(self, row)) {
+      if (holding.length > 0) return fetching;
+      if (row.copy === 'whole' || row.epoch === epochs.inherited)
+        return { origin: 'stored', sources: [] };
+      if (rowsOf(row.group, row, heard).some(({ copy }) => copy === 'whole')) return undefined;
+      return { origin: row.era === 0 ? 'new' : 'lost', sources: [] };
+    }
+    // A holder with the name of a replica fails all requests. So that replica leaves first, unless it is the only one.
+    const isNameTaken = this.replicas.some((member) => nodeOf(member) === nodeOf(self));
+    if (row.epoch < epochs.first || (isNameTaken && this.replicas.length > 1)) return undefined;
+    return holding.length < sendersMinOf(row) ? undefined : fetching;
+  }
+
+  /**
+   * A lost copy usually leaves the group, and joins like a new one. If too few are intact to vote for that, the lost ones
+   * are restored in place, from all that is left. A record that only the lost files had is gone in any case.
+   */
+  #restoringFrom(holding: readonly Peer[], isBad: boolean): Plan | undefined {
+    const intact = this.#intact;
+    if (intact.length >= sendersMinOf(this.sight.row) || holding.length < intact.length)
+      return undefined;
+    if (holding.length > 0) return { origin: 'holders', sources: holding };
+    // Only the program can tell whether a fault of all disks has passed.
+    return isBad ? { origin: 'stored', sources: [] } : undefined;
+  }
+}

@@ -1,0 +1,128 @@
+/** Passes rows between the disks. A disk publishes a row while it asks for news, or while another disk's claim does. */
+
+import { setMember } from '../../utils/set-member.ts';
+import type { Clock } from '../clock.ts';
+import { compareEpochs, diskOf, epochs, hasDisk, rowsOf } from './agreement.ts';
+import type { Member, Row } from './agreement.ts';
+import type { GroupHealth } from './group-health.ts';
+import type { PartitionView } from './partition-view.ts';
+import type { Peer } from './peers.ts';
+import { textOf } from './row-codec.ts';
+import type { Page, Told } from './row-codec.ts';
+import { RowPages } from './row-pages.ts';
+import type { RowStore } from './row-store.ts';
+
+export interface RowExchangeOptions {
+  readonly view: PartitionView;
+  readonly clock: Clock;
+  wake(): void;
+}
+
+/** Only a listed disk can answer. So a partition that waits for others asks nothing, and the claims come to rest. */
+export function needsNews(health: GroupHealth): boolean {
+  const { disks, partition, row, heard } = health.sight;
+  if (row.epoch === epochs.unknown) return true;
+  if ((row.promised || row.copy === 'lost') && health.isAlive) return true;
+  const { isConfirmed, holders } = health;
+  const owners = health.ownersWith();
+  const isConcerned = (peer: Peer): boolean =>
+    holders.includes(peer) ||
+    owners.includes(peer) ||
+    peer.claim.declined.has(partition) ||
+    (!isConfirmed && peer.claim.stored.has(partition));
+  const members = row.group.flatMap((member) => health.peerOf(member) ?? []);
+  const listed = [...members, ...disks.values().filter(isConcerned)];
+  return (
+    rowsOf(
+      listed.map(({ member }) => member),
+      row,
+      heard,
+    ).length < listed.length
+  );
+}
+
+export class RowExchange {
+  readonly #store: RowStore;
+  readonly #view: PartitionView;
+  readonly #pages: RowPages;
+  readonly #heard = new Map<number, Map<string, Row>>();
+  readonly #asking = new Set<number>();
+  /** The partitions for which another disk's claim asks now. */
+  #asked = new Set<number>();
+  /** Those whose answer has not had its turn yet. The question may have left its page by then. */
+  readonly #owed = new Set<number>();
+  /** What this disk says of each partition. It is renewed after each `ask`. */
+  readonly #told = new Map<number, Told>();
+
+  constructor(store: RowStore, options: RowExchangeOptions) {
+    this.#store = store;
+    this.#view = options.view;
+    this.#pages = new RowPages(options.clock, () => options.wake());
+  }
+
+  heardOf(partition: number): Map<string, Row> {
+    return this.#heard.getOrInsertComputed(partition, () => new Map());
+  }
+
+  forget(partition: number): void {
+    this.#heard.delete(partition);
+  }
+
+  /** Reads the pages of the other disks. Returns the partitions that concern this one, and of which they have news. */
+  hear(
+    self: Member,
+    disks: ReadonlyMap<string, Peer>,
+    isInvolved: (partition: number) => boolean,
+  ): readonly number[] {
+    const [news, asked] = [[] as number[], new Set<number>()];
+    for (const [disk, { claim }] of disks) {
+      if (disk === diskOf(self)) continue;
+      for (const [row, partitions] of claim.rows) {
+        const isNamed = hasDisk(row.group, self) || hasDisk(row.promised?.next ?? [], self);
+        for (const partition of partitions) {
+          const own = this.#store.rowOf(partition);
+          const order = compareEpochs(row, own);
+          if (!isNamed && !isInvolved(partition)) {
+            // Without holders, even an old row helps: it names disks that know more.
+            const isOrphan = this.#view.holders.copiesOf(partition).length === 0;
+            if (row.asks && order < 0 && isOrphan) asked.add(partition);
+            continue;
+          }
+          if (row.asks && (own.epoch !== epochs.unknown || order > 0)) asked.add(partition);
+          const known = this.heardOf(partition).get(disk);
+          if (known === row) continue;
+          this.heardOf(partition).set(disk, row);
+          if (known === undefined || textOf(known) !== textOf(row)) news.push(partition);
+        }
+      }
+    }
+    for (const partition of asked.difference(this.#asked)) this.#owed.add(partition);
+    this.#asked = asked;
+    return news;
+  }
+
+  /** Says whether this disk needs news of a partition, whose row may have changed. */
+  ask(partition: number, asks: boolean): void {
+    setMember(this.#asking, partition, asks);
+    this.#told.delete(partition);
+  }
+
+  pageOf(bytesMax: number): Page {
+    const toldOf = (partition: number): Told => ({
+      ...this.#store.publishedOf(partition),
+      asks: this.#asking.has(partition),
+    });
+    const rows = (): Map<number, Told> => {
+      const partitions = [...this.#asking, ...this.#asked, ...this.#owed];
+      return new Map(partitions.map((one) => [one, this.#told.getOrInsertComputed(one, toldOf)]));
+    };
+    const before = this.#pages.page;
+    const page = this.#pages.pageOf(rows, bytesMax);
+    if (page !== before) for (const [, all] of page) for (const one of all) this.#owed.delete(one);
+    return page;
+  }
+
+  rest(): void {
+    this.#pages.stop();
+  }
+}

@@ -1,0 +1,64 @@
+/** The rows of this disk. Keeps the duty that `agreement.ts` leaves to its caller: to save before it publishes. */
+
+import { compareEpochs, unknownRow } from './agreement.ts';
+import type { Row } from './agreement.ts';
+
+type Rows = ReadonlyMap<number, Row>;
+
+export class RowStore {
+  readonly #rows: Map<number, Row>;
+  #saved: Rows;
+  /** The copies that the note on the disk may call whole. A save that runs, or has failed, may have replaced it. */
+  #mayBeWhole: Set<number>;
+
+  constructor(saved: Rows = new Map()) {
+    this.#rows = new Map(saved);
+    this.#saved = saved;
+    this.#mayBeWhole = new Set(wholeIn(saved));
+  }
+
+  get all(): Rows {
+    return this.#rows;
+  }
+
+  rowOf(partition: number): Row {
+    return this.#rows.get(partition) ?? unknownRow;
+  }
+
+  set(partition: number, row: Row): void {
+    this.#rows.set(partition, row);
+  }
+
+  /** The rows for a save that begins now. */
+  snapshot(): Rows {
+    for (const partition of wholeIn(this.#rows)) this.#mayBeWhole.add(partition);
+    return new Map(this.#rows);
+  }
+
+  /** The save of this snapshot has succeeded. Returns the partitions that it has changed. */
+  saved(snapshot: Rows): readonly number[] {
+    const changed = snapshot.keys().filter((one) => snapshot.get(one) !== this.#saved.get(one));
+    const partitions = changed.toArray();
+    this.#saved = snapshot;
+    this.#mayBeWhole = new Set(wholeIn(snapshot));
+    return partitions;
+  }
+
+  /** Whether a crash could bring back a copy that no longer counts. Its file must not be half made or half deleted then. */
+  mayReturn(partition: number): boolean {
+    return this.rowOf(partition).copy !== 'whole' && this.#mayBeWhole.has(partition);
+  }
+
+  /** A promise, a vote and a whole copy count only when they are saved. An epoch that the disk may forget does no harm. */
+  publishedOf(partition: number): Row {
+    const [row, saved] = [this.rowOf(partition), this.#saved.get(partition) ?? unknownRow];
+    const { era, epoch, group, missed } = row;
+    const { promised, voted } = compareEpochs(saved, row) === 0 ? saved : unknownRow;
+    const copy = row.copy === 'whole' && saved.copy !== 'whole' ? 'none' : row.copy;
+    return { era, epoch, group, missed, copy, promised, voted };
+  }
+}
+
+function wholeIn(rows: Rows): Iterable<number> {
+  return rows.keys().filter((partition) => rows.get(partition)?.copy === 'whole');
+}

@@ -1,0 +1,39 @@
+/** Encodes a set of partitions as a short text. */
+
+export const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
+
+/** Uses the shorter of two forms: `b` and a bitmap, or `g` and the gaps between the numbers. */
+export function encodeSet(sorted: readonly number[]): string {
+  const bitmap = new Uint8Array(Math.ceil(((sorted.at(-1) ?? -1) + 1) / 6));
+  let gaps = '';
+  let next = 0;
+  for (const number of sorted) {
+    (bitmap[Math.floor(number / 6)] as number) |= 1 << (number % 6);
+    // Each digit has five bits of the gap, lowest first. The sixth bit says that another digit follows.
+    let gap = number - next;
+    for (; gap >= 32; gap >>= 5) gaps += digits.charAt(32 | (gap & 31));
+    gaps += digits.charAt(gap);
+    next = number + 1;
+  }
+  if (gaps.length <= bitmap.length) return `g${gaps}`;
+  return `b${Array.from(bitmap, (bits) => digits.charAt(bits)).join('')}`;
+}
+
+/** Drops the numbers from `count` on. */
+export function decodeSet(text: string, count: number): readonly number[] {
+  const values = Array.from(text.slice(1), (digit) => digits.indexOf(digit));
+  const numbers: number[] = [];
+  if (text.startsWith('b')) {
+    for (const [index, bits] of values.entries()) {
+      for (let bit = 0; bit < 6; bit += 1) if (bits & (1 << bit)) numbers.push(index * 6 + bit);
+    }
+    return numbers.filter((one) => one < count);
+  }
+  let [next, scale] = [0, 1];
+  for (const value of values) {
+    next += (value & 31) * scale;
+    scale = value < 32 ? 1 : scale * 32;
+    if (value < 32) numbers.push(next++);
+  }
+  return numbers.filter((one) => one < count);
+}

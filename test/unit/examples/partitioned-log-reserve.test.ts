@@ -1,0 +1,41 @@
+/** A full disk of examples/partitioned-log still takes the note. */
+
+import { expect, it } from 'vitest';
+
+import { folder, SimulatedDisk } from '../../property/registry/simulated-disk.ts';
+
+const url = new URL('../../../examples/partitioned-log/store.mjs', import.meta.url);
+const { Store } = (await import(url.href)) as {
+  Store: new (
+    folder: string,
+    fs: object,
+  ) => {
+    saveNote(text: string): Promise<void>;
+    list(): Promise<{ note: string }>;
+    fileOf(partition: number): { append(bytes: Buffer): Promise<void>; create(): Promise<void> };
+  };
+};
+
+it('saves a growing note again and again, and no record takes its space meanwhile', async () => {
+  const disk = new SimulatedDisk(() => {});
+  const store = new Store(folder, disk.mount());
+  await store.saveNote('first');
+  await store.fileOf(0).create();
+  disk.bytesMax = disk.bytes;
+  for (const bytes of [5_000, 10_000, 15_000]) {
+    const saved = store.saveNote('x'.repeat(bytes));
+    const appends = [0, 2, 4, 6].map(async (ms) => {
+      await new Promise((resolve) => setTimeout(resolve, ms));
+      await store.fileOf(0).append(Buffer.alloc(20_000));
+    });
+    const results = await Promise.allSettled([saved, ...appends]);
+    expect(results.map(({ status }) => status === 'fulfilled')).toEqual([
+      true,
+      false,
+      false,
+      false,
+      false,
+    ]);
+    expect((await store.list()).note).toHaveLength(bytes);
+  }
+});

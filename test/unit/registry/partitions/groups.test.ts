@@ -1,0 +1,358 @@
+/** What the proof of `agreement.ts` leaves out: saving before publishing, founding, merging and giving up. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+
+import type { Disk } from '../../../property/registry/disk-fleet.ts';
+import { play } from './scene.ts';
+import { all, site } from './site.ts';
+
+// The back-off of the calls has jitter.
+const { random } = Math;
+beforeAll(() => void (Math.random = () => 0.5));
+afterAll(() => void (Math.random = random));
+
+describe('a row', () => {
+  const publishedBy = ({ server }: Disk) => server!.claim!.rows.map(([row]) => row);
+
+  it('shows no promise before that is saved, so a majority of full disks moves nothing', async () => {
+    const { start, disk, crash, run, write, reads, fleet } = site();
+    await start('abc');
+    write('a');
+    await crash('c', 11_000);
+    disk('b').fault = 'full';
+    await start('d', 20_000);
+    expect(publishedBy(disk('b'))).not.toEqual([]);
+    expect(publishedBy(disk('b')).filter(({ promised }) => promised)).toEqual([]);
+    expect([fleet.holdersOf(0).length, reads('a')]).toEqual([2, 'right right']);
+    disk('b').fault = undefined;
+    await run(20_000);
+    expect([fleet.holdersOf(0).length, reads('d')]).toEqual([3, 'right right']);
+  });
+
+  it('never shows more than the note has, while all disks are slow', async () => {
+    const { start, disk, crash, run, fleet } = site({ saveMs: 800 });
+    await start('abc', 10_000);
+    await crash('c', 11_000);
+    await start('d', 0);
+    const shown = new Set<string>();
+    for (let ms = 0; ms < 15_000; ms += 10) {
+      await run(10);
+      for (const { note, server } of fleet.running) {
+        for (const [row, partitions] of server.claim?.rows ?? []) {
+          const saved = note?.rows.get(partitions[0]!);
+          if ((saved?.epoch ?? -1) > row.epoch) continue;
+          for (const field of ['promised', 'voted'] as const) {
+            if (row[field])
+              shown.add(isDeepStrictEqual(saved?.[field], row[field]) ? field : 'unsaved');
+          }
+          if (row.copy === 'whole') shown.add(saved?.copy === 'whole' ? 'whole' : 'unsaved');
+        }
+      }
+    }
+    expect(shown).toEqual(new Set(['promised', 'voted', 'whole']));
+    expect(disk('d').note?.rows.get(0)?.epoch).toBe(2);
+  });
+
+  it('is no longer published once its partition waits for disks that are away', async () => {
+    const { start, crash, fleet, awaited } = site();
+    await start('abcde');
+    const [first, second] = fleet.holdersOf(0).map(({ name }) => name);
+    await crash(`${first}${second}`, 30_000);
+    expect(awaited(fleet.running[0]!.name)).toBe(`${first}${second}`);
+    expect(fleet.running.flatMap(publishedBy)).toEqual([]);
+  });
+});
+
+describe('founding', () => {
+  it('needs as many nodes as copies', async () => {
+    const { start, fleet, write, reads } = site();
+    await start('ab');
+    expect(fleet.clusters.size).toBe(0);
+    await start('c');
+    write('a');
+    expect([fleet.clusters.size, reads('c')]).toEqual([1, 'right right']);
+  });
+
+  it('is never empty for disks that have listed data, even after their restart', async () => {
+    const { start, crash, fill, remember, fleet } = site();
+    fill('a');
+    remember('a', 'abc');
+    await start('a');
+    await start('xyz');
+    await crash('axyz');
+    await start('xyz', 30_000);
+    expect(fleet.clusters.size).toBe(0);
+  });
+
+  describe('from notes of version 1', () => {
+    function upgraded() {
+      const scene = site();
+      for (const name of 'abc') {
+        scene.fill(name);
+        scene.remember(name, 'abc');
+      }
+      return scene;
+    }
+
+    it('waits for all disks, names the missing one, and takes it under a new name', async () => {
+      const { start, disk, reads, awaited } = upgraded();
+      await start('abx');
+      expect([reads('a'), awaited('a')]).toEqual(['fails fails', 'c']);
+      disk('c').name = 'd';
+      await start('d', 10_000);
+      expect(reads('a')).toBe('right right');
+    });
+
+    it('takes no unused disk for the one that had its name', async () => {
+      const { start, disk, reads, awaited } = upgraded();
+      disk('c').name = 'z';
+      await start('abc');
+      expect([reads('a'), awaited('a')]).toEqual(['fails fails', 'c']);
+    });
+
+    it('still waits after a restart, when the notes have version 2', async () => {
+      const { start, crash, reads, disk } = upgraded();
+      await start('abx');
+      await crash('abx');
+      expect(disk('a').text).toContain('"version":2');
+      await start('abx');
+      expect(reads('a')).toBe('fails fails');
+      await start('c', 10_000);
+      expect(reads('a')).toBe('right right');
+    });
+
+    it('goes on without a disk after giveUp, and gets its records when it returns', async () => {
+      const { start, at, run, reads } = upgraded();
+      await start('ab');
+      expect(at('a').giveUp()).toEqual(all);
+      await run(5_000);
+      expect(reads('a')).toBe('stale stale');
+      await start('c', 10_000);
+      expect(reads('a')).toBe('right right');
+    });
+
+    it('does not count a file that the note lacks', async () => {
+      const { start, fill, remember, reads } = site({ copies: 1 });
+      fill('a');
+      remember('a', 'a', [0]);
+      await start('a');
+      expect(reads('a')).toBe('fails fails');
+      fill('b', [1]);
+      remember('b', 'b', [1]);
+      await start('b', 10_000);
+      expect(reads('a')).toBe('right right');
+    });
+  });
+
+  it('from files without a note serves those, and the other partitions when a disk brings them', async () => {
+    const { start, fill, reads, fleet } = site();
+    fleet.startEmpty = 'never';
+    for (const name of 'abc') fill(name, [0]);
+    for (const name of 'de') fill(name, [1]);
+    await start('ab');
+    expect(fleet.clusters.size).toBe(0);
+    await start('c');
+    expect(reads('a')).toBe('right fails');
+    await start('de', 15_000);
+    expect(reads('a')).toBe('right right');
+  });
+
+  it('follows a rolling deploy that drops startEmpty: always, during which the records are served', async () => {
+    const { start, crash, write, reads, fleet } = site();
+    fleet.startEmpty = 'always';
+    await start('abc');
+    write('a');
+    fleet.startEmpty = undefined;
+    for (const name of 'abc') {
+      expect(fleet.clusters.size).toBe(0);
+      await crash(name);
+      await start(name);
+      expect(reads(name)).toBe('right right');
+    }
+    expect(fleet.clusters.size).toBe(1);
+  });
+
+  it.each([
+    ['a held earlier', true],
+    ['a held earlier suspect', false],
+    ['a held earlier, b held onDisk', false],
+    ['a held', false],
+  ])('beside %s is refused: %s', async (see, isRefused) => {
+    const scene = play([{ before: see }]).then(() => '', String);
+    expect((await scene).includes('stop them all')).toBe(isRefused);
+  });
+});
+
+describe('clusters that meet', () => {
+  it.each(['def', 'defg'])('merge, and keep the records of both: abc and %s', async (others) => {
+    const { start, fleet, write, reads, run } = site();
+    fleet.network.cut(['a', 'b', 'c']);
+    await start(`abc${others}`);
+    for (const name of 'ad') write(name);
+    expect(fleet.clusters.size).toBe(2);
+    const before = fleet.disks.map(({ note }) => note!);
+    fleet.network.cut([]);
+    await run(20_000);
+    expect([reads('a'), reads('d'), fleet.holdersOf(0).length]).toEqual([
+      'right right',
+      'right right',
+      3,
+    ]);
+    const changed = fleet.disks.filter(({ note }, at) => note!.cluster !== before[at]!.cluster);
+    expect(changed).toHaveLength(3);
+    for (const { note, server } of changed) {
+      expect(before.map(({ disk }) => disk)).not.toContain(note!.disk);
+      expect(server!.warnings.join()).toContain('has belonged to another cluster');
+    }
+  });
+
+  it('leave a running service alone, although the leftover disk has every partition', async () => {
+    const { start, crash, at, run, write, reads } = site();
+    await start('x');
+    at('x').giveUp();
+    await run(3_000);
+    write('x');
+    await crash('x');
+    await start('abc');
+    write('a');
+    await start('x', 0);
+    for (let ms = 0; ms < 10_000; ms += 100) {
+      await run(100);
+      expect(['a', 'b', 'c'].filter((name) => at(name).holds(0)).length).toBeGreaterThan(1);
+    }
+    expect(reads('a')).toBe('right right');
+  });
+
+  it('stay apart while neither has a holder', async () => {
+    const { start, crash, write, reads, fleet } = site();
+    for (const names of ['abc', 'def']) {
+      await start(names);
+      write(names[0]!);
+      await crash(names);
+    }
+    const before = fleet.disks.map(({ text }) => text);
+    await start('ad');
+    expect(fleet.disks.map(({ text }) => text)).toEqual(before);
+    await start('b', 20_000);
+    await start('e', 20_000);
+    expect(reads('a')).toBe('right right');
+  });
+});
+
+describe('giving up', () => {
+  it('leaves a partition alone that has its majority', async () => {
+    const { start, crash, at } = site();
+    await start('abc');
+    await crash('c', 30_000);
+    expect(at('a').giveUp()).toEqual([]);
+  });
+
+  it.each(['a', 'd', 'ad'])(
+    'on %s goes on with the last copy, and takes the old disks back',
+    async (names) => {
+      const { start, crash, at, run, write, reads } = site();
+      await start('abc');
+      write('a');
+      await crash('bc', 30_000);
+      await start('d');
+      for (const name of names) expect(at(name).giveUp()).toEqual(all);
+      await run(5_000);
+      write('d');
+      await start('bc', 20_000);
+      expect([reads('a'), reads('b')]).toEqual(['right right', 'right right']);
+    },
+  );
+
+  it('on both sides of a cut loses no record of either', async () => {
+    const { start, fleet, at, run, write, reads } = site({ copies: 2 });
+    await start('ab');
+    fleet.network.cut(['a']);
+    await run(20_000);
+    for (const name of 'ab') expect(at(name).giveUp()).toEqual(all);
+    await run(5_000);
+    for (const name of 'ab') write(name);
+    fleet.network.cut([]);
+    await run(20_000);
+    expect([reads('a'), fleet.holdersOf(0).length]).toEqual(['right right', 2]);
+  });
+
+  it('ends the wait of a holder whose only replica has died during the move', async () => {
+    const { start, crash, at, run, write, reads, awaited, disk } = site({
+      copies: 1,
+      syncMs: 5_000,
+    });
+    await start('a');
+    write('a');
+    void disk('a').server!.stop();
+    await start('b', 2_000);
+    await crash('a', 20_000);
+    expect([at('b').holds(0), reads('b'), awaited('b')]).toEqual([true, 'fails fails', 'a']);
+    expect(at('b').giveUp()).toEqual(all);
+    await run(5_000);
+    expect(reads('b')).toBe('right right');
+  });
+});
+
+describe('a group', () => {
+  it('restores two lost copies from the third, and not before that is back', async () => {
+    const { start, crash, disk, write, reads } = site();
+    await start('abc');
+    write('a');
+    await crash('abc');
+    for (const name of 'bc') disk(name).files.delete(0);
+    await start('bc');
+    expect(reads('b')).toBe('fails right');
+    await start('a', 10_000);
+    expect(reads('b')).toBe('right right');
+  });
+
+  it('moves off full disks, each of which has a record that the others lack', async () => {
+    const { start, disk, fleet } = site();
+    await start('abc');
+    for (const [at, name] of ['a', 'b', 'c'].entries()) {
+      for (const file of disk(name).files.values()) file.add(-at);
+      disk(name).fault = 'full but for the note';
+    }
+    await start('def', 60_000);
+    const holders = fleet.holdersOf(1).map(({ name, files }) => `${name} ${files.get(1)!.size}`);
+    expect(holders).toEqual(['d 3', 'e 3', 'f 3']);
+  });
+
+  it('of two copies replaces a dead one with the vote of its witness', async () => {
+    const { start, crash, fleet, write, reads } = site({ copies: 2 });
+    await start('abc');
+    write('a');
+    await crash(fleet.holdersOf(0)[0]!.name, 20_000);
+    expect([reads(fleet.running[0]!.name), fleet.holdersOf(0).length]).toEqual(['right right', 2]);
+  });
+
+  it('of two servers makes a planned restart hand over', async () => {
+    const { start, fleet, disk, at, run } = site({ copies: 2 });
+    await start('ab');
+    void at('b').planRestart();
+    void disk('b')
+      .server!.stop()
+      .then(() => fleet.end(disk('b'), 'left'));
+    await run(30_000);
+    expect([disk('b').server, at('a').holds(0), at('a').quorumOf(0, ['a'])]).toEqual([
+      undefined,
+      true,
+      1,
+    ]);
+  });
+
+  it('makes a stop fail that takes its majority away', async () => {
+    const { start, disk, run } = site({ copies: 2 });
+    await start('ab');
+    disk('a').fault = 'full';
+    const stop = disk('b').server!.stop();
+    await run(21_000);
+    expect((await stop).error?.code).toBe('ERR_TIMEOUT');
+  });
+});
+
+it.each([undefined, [], [1], 'me'])('quorumOf refuses %j as the asked nodes', async (asked) => {
+  const { partitions } = (await play([{ copies: 1 }])).server;
+  expect(() => partitions.quorumOf(0, asked as never)).toThrow('array of strings');
+});
