@@ -31,7 +31,7 @@ export function membersOf({ group, missed, promised, voted }: Row): Group {
 /** The length of a row without its partitions. `added` are the members that it adds to the table. */
 export function bytesOfRow(row: Told, added: Iterable<string>): number {
   const { length } = partsOf(row, (group) => '-'.repeat(group.length)).join('~');
-  return '.Rg~'.length + length + [...added, ''].join('~').length;
+  return '.R~'.length + length + [...added, ''].join('~').length;
 }
 
 export function encodePage(page: Page): string {
