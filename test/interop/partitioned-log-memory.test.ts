@@ -26,7 +26,11 @@ it.skipIf(!existsSync('/proc/self/status'))(
     await using servers = new LogServers(registry, env);
     const pathOf = (name: string, file: string): string => join(servers.folderOf(name), file);
     mkdirSync(servers.folderOf('a'), { recursive: true });
-    writeFileSync(pathOf('a', 'count-64'), '');
+    // The note of a last server. Files without one would wait for a third server.
+    const member = JSON.stringify(['a', 'log']);
+    const groups = Array.from({ length: partitions }, (_, partition) => [partition, 0]);
+    const note = { version: 1, member, count: partitions, members: [member], groups };
+    writeFileSync(pathOf('a', 'note'), JSON.stringify(note));
     // A move never looks at the keys, so all partitions can have the same records.
     const body = 'x'.repeat(bodyBytes);
     const lines = Array.from({ length: recordsEach }, (_, id) =>

@@ -158,6 +158,15 @@ describe('founding', () => {
     expect(reads('a')).toBe('right right');
   });
 
+  it('from files without a note says how many servers it needs', async () => {
+    const { start, fill, fleet, at } = site();
+    fill('a');
+    await start('b');
+    fleet.startEmpty = 'never';
+    await start('a');
+    expect(at('b').status()?.partitions[0]?.reason).toContain('needs 3 servers, and has 2');
+  });
+
   it('follows a rolling deploy that drops startEmpty: always, during which the records are served', async () => {
     const { start, crash, write, reads, fleet } = site();
     fleet.startEmpty = 'always';
