@@ -67,5 +67,7 @@ function inPlace() {
 
 function filesIn(folder) {
   const textOf = (name) => readFileSync(join(folder, name), 'utf8');
-  return Object.fromEntries(readdirSync(folder).map((name) => [name, textOf(name)]));
+  // `reserve` holds only random bytes, and a server makes it anew.
+  const files = readdirSync(folder).filter((name) => name !== 'reserve');
+  return Object.fromEntries(files.map((name) => [name, textOf(name)]));
 }
