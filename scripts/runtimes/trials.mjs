@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { root } from '../run.mjs';
 
 const readme = readFileSync(join(root, 'README.md'), 'utf8');
-const [hello, web] = [...readme.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code);
+const [, hello] = /^```js\n(.*?)^```$/ms.exec(readme);
 
 export const trials = {
   "the README's first program": (project) => twoServers(project, hello, 'member-join server-'),
-  "the README's second program": (project) => twoServers(project, web, 'hello from web-'),
+  '`node:http`': (project) =>
+    twoServers(project, project.read('http-agent.mjs'), 'hello from web-'),
   'worker thread, registry, queries': consumer('cluster.mjs'),
   "the user's RxJS and XState": consumer('streams-and-machines.mjs'),
   '`fetch`': consumer('fetch.mjs'),
