@@ -38,7 +38,7 @@ export async function ownFailure(context: CommandContext, error: unknown): Promi
   }
   const other = (await isGoAgent(context))
     ? 'an agent of Serf’s own'
-    : 'a program that serves RPC without these commands';
+    : 'an earlier release, or a program that serves RPC without these commands';
   return fail(context, `This command needs a Folkmoot agent: at this RPC address is ${other}.`);
 }
 

@@ -3,7 +3,7 @@
 import { styleText } from 'node:util';
 
 import { avoidanceText } from '../../model/services/avoidance.ts';
-import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
+import type { TopRecord, TopStep } from '../../ports/rpc/extensions/top-command.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 import { clipped, hanging, wrapped } from './wrapped.ts';
@@ -72,7 +72,7 @@ export function topText(record: TopRecord, { colour, window, wrapAt }: TopViewOp
       title: titled('Services', servicesRows, sum(record.services)),
       lines: services.slice(0, servicesRows),
     },
-    { title: 'What happened', lines: history.slice(0, historyRows) },
+    { title: 'What happened', lines: stepsLines(record, look, historyRows) },
   ];
   const texts = shown
     .filter(({ lines }) => lines.length > 0)
@@ -153,13 +153,36 @@ function table(
 }
 
 /** Formats the history of cluster events, newest first. Long entries are wrapped to the window's width. */
-function stepsLines({ steps, now }: TopRecord, look: Look): readonly string[] {
-  const shown = look.width === Infinity ? steps.slice(0, stepsMax) : steps;
-  return shown.flatMap((step) => stepLines(step, now, look));
+function stepsLines({ steps, now }: TopRecord, look: Look, rows = Infinity): readonly string[] {
+  const linesOf = (step: TopStep): readonly string[] => stepLines(step, now, look);
+  if (look.width === Infinity) {
+    return withRoomForMembers(steps, stepsMax, () => 1)
+      .slice(0, stepsMax)
+      .flatMap(linesOf);
+  }
+  return withRoomForMembers(steps, rows, (step) => linesOf(step).length)
+    .flatMap(linesOf)
+    .slice(0, rows);
+}
+
+/** Leaves half of the room to the steps of members, so that a flapping check cannot hide why a member has failed. */
+function withRoomForMembers(
+  steps: readonly TopStep[],
+  room: number,
+  sizeOf: (step: TopStep) => number,
+): readonly TopStep[] {
+  const ofMembers = steps.filter(({ isOfService }) => isOfService !== true);
+  const needed = ofMembers.reduce((total, step) => total + sizeOf(step), 0);
+  let left = room - Math.min(needed, Math.ceil(room / 2));
+  return steps.filter((step) => {
+    if (step.isOfService !== true) return true;
+    left -= sizeOf(step);
+    return left >= 0;
+  });
 }
 
 function stepLines(
-  { at, status, name, text }: TopRecord['steps'][number],
+  { at, status, name, text }: TopStep,
   now: number,
   { paint, width, fit }: Look,
 ): readonly string[] {

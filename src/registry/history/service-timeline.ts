@@ -60,6 +60,9 @@ export class ServiceTimeline {
       event.kind === 'recovered' && previous?.topic === 'deploy' && previous.isOpenAt(event.at);
     const kind = isStart ? 'started' : event.kind;
     const topic = topicOf(kind);
+    // A fault after this recovery would look as if both instances had been out together.
+    if ((kind === 'recovered' || kind === 'returned') && previous?.topic !== 'deploy')
+      previous?.close();
     const keys = [`${topic} of ${event.service}`, `${topic} on ${event.node}`];
     const open = keys
       .map((key) => this.#latest.get(key))

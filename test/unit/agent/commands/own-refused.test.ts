@@ -27,7 +27,7 @@ it.each([
 
 it.each([
   ['go1.19.8', 'an agent of Serf’s own'],
-  ['v20.20.2', 'a program that serves RPC without these commands'],
+  ['v20.20.2', 'an earlier release, or a program that serves RPC without these commands'],
 ])('a refused subcommand names the kind of agent from its runtime %s', async (version, other) => {
   await using cli = await openCli();
   cli.backend.statSections = new Map([['runtime', new Map([['version', version]])]]);

@@ -117,3 +117,14 @@ it.each([30, 40, 80, 120])(
     expect(stripVTControlCharacters(painted)).toBe(text);
   },
 );
+
+it.each([undefined, { rows: 24, columns: 80 }])(
+  'a flapping check does not hide why a member has failed, in the window %j',
+  (window) => {
+    const step = { index: 0, at: now, status: 'critical', name: 'web', text: 'It flaps.' };
+    const flaps = many(50, () => ({ ...step, isOfService: true }));
+    const steps = [...flaps, { ...step, status: 'failed', text: 'Its process ended.' }];
+    const text = topText({ ...record, steps }, { colour: false, ...(window && { window }) });
+    expect(text).toMatch(/It flaps\.\n.*Its process ended\./);
+  },
+);
