@@ -5,7 +5,6 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import { abortable } from '../node/abort.ts';
 import type { FolkmootRegistry } from '../registry/partitions/api.ts';
-import { CheckRuns } from '../registry/own-services/check-runs.ts';
 import { systemClock } from '../registry/clock.ts';
 import { Registrations } from '../registry/own-services/registrations.ts';
 import { serviceParser } from '../registry/options/service-parser.ts';
@@ -69,7 +68,7 @@ export async function openServerRegistry(
   const { clock, random, pause } = tools;
   const connection = new ServerConnection(backend, options, tools, {
     expired: (expiry) => registrations.expire(expiry),
-    runCheck: (run) => void runs.run(run).then((result) => connection.ran(result)), // Never rejects.
+    runCheck: (run) => void registrations.runs.run(run).then((result) => connection.ran(result)), // Never rejects.
   });
   await inBackground(() => connection.open());
   const { view, ask, address: nodeAddress } = connection;
@@ -81,10 +80,8 @@ export async function openServerRegistry(
     nodeAddress,
     mayBeOneMachine: backend.hasGuessedAddress,
     instance: (id) => view.index.instance(name, id),
-    ownIds: () => [],
     pause: (ms, signal) => abortable(pause(ms, signal), signal),
   });
-  const runs = new CheckRuns((id, check) => registrations.checkFunction(id, check));
   return new ServerRegistry(connection, {
     ...serviceParser({ zone, limits, nodeAddress }),
     options: registry,

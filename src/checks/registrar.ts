@@ -385,15 +385,8 @@ function failure(
   return { ok: false, error: new FolkmootError(code, message, details).toRecord() };
 }
 
-/** Identifies a check in a log entry. */
-interface Judged {
-  readonly service: string;
-  readonly id: string;
-  readonly check: string;
-}
-
 /** Creates the log entry for a check's new status. A critical status stops traffic, so it is logged as a warning. */
-function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
+function verdictNote(judged: Note['fields'], { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {
     level: status === 'critical' ? 'warn' : 'info',

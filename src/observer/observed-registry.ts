@@ -80,7 +80,6 @@ export function observedRegistry(
       servicesMax: 0,
       nodeAddress: '',
       instance: refuse,
-      ownIds: refuse,
       pause: refuse,
     }),
     close: refuse,

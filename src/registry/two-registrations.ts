@@ -3,9 +3,9 @@
 import type { ServiceMode } from '../model/services/service.ts';
 import { within } from '../system/time/within.ts';
 import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
-import { comeBackWhen } from './own-services/come-back.ts';
-import type { IsWell } from './own-services/come-back.ts';
 import { LocalRegistration } from './own-services/local-registration.ts';
+import { comeBackWhen } from './own-services/served-by.ts';
+import type { IsWell } from './own-services/served-by.ts';
 import { copyOf, given } from './own-services/service-input.ts';
 import type { ShadowRegistration } from './shadow-registration.ts';
 

@@ -180,7 +180,7 @@ describe('what is saved', () => {
   it('is announced before each call resolves, and a mere renewal is marked as such', async () => {
     const { at, on } = await start();
     const told: string[] = [];
-    at('a').own.onChange = async (isRenewal) => {
+    at('a').own.registrations.onChange = async (isRenewal) => {
       const [web] = at('a').own.saved();
       told.push(isRenewal ? 'renewal' : `${web?.reports[0]?.status} ${web?.maintenance}`);
     };
@@ -200,7 +200,7 @@ describe('what is saved', () => {
       registry.own.put({ ...web, ...changes }, { keepChecks: false });
     await on(put({}));
     const told: boolean[] = [];
-    at('a').own.onChange = async (_isRenewal, isMinor) => void told.push(isMinor);
+    at('a').own.registrations.onChange = async (_isRenewal, isMinor) => void told.push(isMinor);
     for (const [call, isMinor] of [
       [report('beat', 'passing'), true],
       [put({}), true],

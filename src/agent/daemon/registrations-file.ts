@@ -105,7 +105,8 @@ export class RegistrationsFile {
    * not overlap.
    */
   async save(stored: readonly StoredService[], { isLast = false } = {}): Promise<void> {
-    const services = new Map(stored.map((service) => [service.input.id, this.#lineOf(service)]));
+    const lineOf = (one: StoredService) => this.#lines.getOrInsertComputed(one, JSON.stringify);
+    const services = new Map(stored.map((service) => [service.input.id, lineOf(service)]));
     const before = this.#written;
     this.#written = undefined;
     const appended = before && !isLast ? await this.#append(before, services) : undefined;
@@ -115,12 +116,6 @@ export class RegistrationsFile {
   /** Whether the file has ever been too large to do without a log. */
   get usesLog(): boolean {
     return this.#usesLog;
-  }
-
-  #lineOf(service: StoredService): string {
-    const line = this.#lines.get(service) ?? JSON.stringify(service);
-    this.#lines.set(service, line);
-    return line;
   }
 
   /** Resolves to `undefined` if the whole file has to be written instead. */

@@ -71,7 +71,7 @@ export class RegistrationsWriter {
       saver.fault !== undefined && isUndone(change, this.#onDisk, present())
         ? saver.fault
         : undefined;
-    registry.own.onChange = async (isRenewal, isMinor) => {
+    registry.own.registrations.onChange = async (isRenewal, isMinor) => {
       if (isRenewal) saver.soon();
       else await (isMinor ? within(minorChangeMsMax, saver.now()) : saver.now());
     };

@@ -47,8 +47,7 @@ export function withResults(
   results: readonly PendingResult[],
   now: number,
 ): readonly StoredService[] {
-  const pending = new Map<string, readonly PendingResult[]>();
-  for (const result of results) pending.set(result.id, [...(pending.get(result.id) ?? []), result]);
+  const pending = Map.groupBy(results, ({ id }) => id);
   return services.map((service) => {
     const { input, reports, statuses = [] } = service;
     const own = pending.get(input.id);

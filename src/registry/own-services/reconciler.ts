@@ -16,12 +16,14 @@ import type { OptionNaming } from '../../options/option-name.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import { CheckIds } from '../options/check-ids.ts';
 import { demandWithin } from '../options/service-values.ts';
+import { warnOfAddress } from './address-warnings.ts';
+import type { AddressSetting } from './address-warnings.ts';
 import type { LocalRegistration, OwnChange } from './local-registration.ts';
 import { modeStateOf } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
 import type { DesiredService } from './registration-types.ts';
 
-export interface ReconcilerOptions extends OptionNaming {
+export interface ReconcilerOptions extends OptionNaming, AddressSetting {
   readonly ask: AskRegistrar;
   readonly servicesMax: number;
   readonly recordBytesMax?: number;
@@ -70,6 +72,7 @@ export class Reconciler {
    */
   async reconcile(given: readonly OwnChange[], awaitSpread = false): Promise<readonly OwnChange[]> {
     if (given.length === 0) return given;
+    const added = given.filter(({ registration }) => registration.state === 'new');
     let changes = given;
     let different = given;
     try {
@@ -95,6 +98,7 @@ export class Reconciler {
     // The request has registered again what expired while it was under way.
     await Promise.all(expired.map(({ registration }) => this.withdraw(registration.id)));
     expired[0]?.registration.assertLive('register');
+    for (const { registration } of added) warnOfAddress(registration, this.#options);
     return different;
   }
 
@@ -184,16 +188,16 @@ export class Reconciler {
     const removed = new Set(changes.map(({ registration }) => registration.id));
     for (const { registration } of kept) removed.delete(registration.id);
     const [only] = kept;
+    const [gone = ''] = removed;
     if (kept.length + removed.size !== 1) {
       const registrations = kept.map((change) => this.#specOf(change));
       return { kind: 'change-together', registrations, removed: [...removed] };
     }
-    const [id = only?.registration.id ?? ''] = removed;
-    if (only === undefined) return { kind: 'deregister', id, awaitSpread };
+    if (only === undefined) return { kind: 'deregister', id: gone, awaitSpread };
     if (needsRegistration(only)) return { kind: 'register', registration: this.#specOf(only) };
     // Even if the mode is the same, the answer confirms that the service is published.
     const mode = modeStateOf(only.wanted.mode, this.maintenanceReason);
-    return { kind: 'set-mode', id, ...mode, awaitSpread };
+    return { kind: 'set-mode', id: only.registration.id, ...mode, awaitSpread };
   }
 
   #specOf({ registration, wanted, starts = [], isRestored }: Kept): RegistrationSpec {

@@ -1,6 +1,5 @@
 /** The desired state of a service of this node, and its parts. */
 
-import type { CheckStart } from '../../checks/check-spec.ts';
 import type { ServiceMode } from '../../model/services/service.ts';
 import type { ServiceInput, ServiceMeta } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
@@ -21,17 +20,6 @@ export interface DesiredService {
   readonly added: readonly string[];
   readonly mode: OwnMode;
   readonly attachment?: Attachment | undefined;
-}
-
-/** A change of one service. */
-export interface Change<Registration> {
-  readonly registration: Registration;
-  /** `undefined` deregisters the service. */
-  readonly wanted: DesiredService | undefined;
-  /** The checks that start anew, even if their definition stays. */
-  readonly starts?: readonly CheckStart[];
-  /** Whether the mode and the statuses come from an earlier process. */
-  readonly isRestored?: boolean;
 }
 
 /** What the partitions of an instance add to its registration. */
