@@ -325,7 +325,6 @@ export class Registrar {
     return this.#deregister({ kind: 'deregister', id, awaitSpread: false });
   }
 
-  /** The removals come last, so that a reader that has only a part of the write still finds every service. */
   #announce(
     instances: readonly Registered[],
     removed: readonly string[],
