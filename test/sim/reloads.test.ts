@@ -93,19 +93,69 @@ describe('a reload', () => {
     expect(seen.map(({ ports }) => ports)).toEqual([[81], [81]]);
   });
 
+  it('renames services at the limit on services, and the reader gets all of them', async () => {
+    const all = (prefix: string) => [1, 2, 3].map((port) => ({ ...web, id: prefix + port, port }));
+    const { reload, lines } = await start(all('old'), { servicesPerNodeMax: 4 });
+    await reload({ services: all('new') });
+    expect(lines('reader')).toEqual([1, 2, 3].map((port) => `new${port} web:${port} [] serving`));
+  });
+
+  it('moves bytes between services at the limit on bytes, and the reader keeps both', async () => {
+    const meta = { text: 'x'.repeat(600) };
+    const limits = { nodeBytesMax: 1_024, recordBytesMax: 1_024 };
+    const { reload, lines } = await start([db, { ...web, meta }], limits);
+    await reload({ services: [{ ...db, meta }, web] });
+    expect(lines('reader')).toEqual(['db db:80 [] serving', 'web-1 web:81 [] serving']);
+  });
+
   it('tells instances without a port apart by what their checks ask', async () => {
-    const one = (id: string, ttlMs: number) => ({
+    const one = (id: string, target: string) => ({
       service: 'web',
       id,
-      checks: [{ name: 'up', ttlMs }],
+      checks: [{ name: 'up', alias: { service: target } }],
     });
-    const { reload, own, lines } = await start([one('a', 1e6), one('b', 2e6)]);
-    await own(async (editor) => editor.get('a')?.report('up', 'passing'));
-    await reload({ services: [one('b', 1e6), one('a', 2e6)] });
-    expect(lines('reader')).toEqual([
+    const { reload, seen, lines } = await start([db, one('a', 'db'), one('b', 'absent')]);
+    seen.length = 0;
+    await reload({ services: [db, one('b', 'db'), one('a', 'absent')] });
+    expect(lines('reader').slice(0, 2)).toEqual([
       'a web:0 [] serving up=critical',
       'b web:0 [] serving up=passing',
     ]);
+    // One change for each member: no status had to be corrected afterwards.
+    expect(seen.map(({ ports }) => ports)).toEqual([[0], [0]]);
+  });
+
+  describe.each([
+    ['names', (id: string, ttlMs: number) => ({ name: id, ttlMs })],
+    ['ids', (id: string, ttlMs: number) => ({ id, ttlMs })],
+    ['names and ids', (id: string, ttlMs: number) => ({ name: id, id, ttlMs })],
+  ])('gives no TTL check the status of another, among checks with %s', (_, check) => {
+    it.each([
+      ['doubles both TTLs', [check('queue', 4e6), check('db', 2e6)], ['passing', 'critical']],
+      ['swaps them', [check('db', 2e6), check('queue', 1e6)], ['critical', 'passing']],
+      ['drops the passing one', [check('db', 2e6)], ['critical']],
+      ['replaces it', [check('new', 2e6), check('db', 1e6)], ['critical', 'critical']],
+    ])('if it %s', async (_edit, checks, statuses) => {
+      const before = [check('queue', 2e6), check('db', 1e6)];
+      const { reload, own, restart, lines } = await start([{ ...web, checks: before }]);
+      await own(async (editor) => {
+        const queue = editor.check('queue');
+        await queue?.registration.report(queue.name, 'passing');
+      });
+      const shown = () => lines('reader')[0]?.match(/passing|critical/g);
+      await reload({ services: [{ ...web, checks }] });
+      expect(shown()).toEqual(statuses);
+      await restart();
+      expect(shown()).toEqual(statuses);
+    });
+  });
+
+  it('gives a new instance without a port no status of a TTL check', async () => {
+    const worker = (id: string) => ({ service: 'web', id, checks: [{ name: 'up', ttlMs: 1e6 }] });
+    const { reload, own, lines } = await start([worker('w1')]);
+    await own(async (editor) => editor.get('w1')?.report('up', 'passing'));
+    await reload({ services: [worker('w2')] });
+    expect(lines('reader')).toEqual(['w2 web:0 [] serving up=critical']);
   });
 
   it('moves a failing check between the node and a service, and never offers that service', async () => {
@@ -127,21 +177,24 @@ describe('a reload', () => {
     expect(lines('reader')).toEqual([]);
   });
 
-  it("takes back the id of a check, and the client's service keeps its check under another", async () => {
-    const services = [{ ...web, checks: [ttl('beat')] }];
-    const { reload, own, lines, checkIds } = await start(services);
+  it.each([
+    ["a client's service", []],
+    ['a configured service to which a client has added it', [db]],
+  ])('refuses a service that asks for the id of a check in %s', async (_, others) => {
+    const { reload, own, checkIds } = await start(others);
     await own((editor) =>
       editor.put({ ...db, id: 'db', checks: [ttl('beat')] }, { keepChecks: true }),
     );
-    await reload({ services });
-    expect(Object.fromEntries(checkIds())).toEqual({
-      'web-1 beat': 'beat',
-      'db beat': 'service:db',
-    });
-    expect(lines('reader').map((line) => line.split(' ').at(-1))).toEqual([
-      'beat=critical',
-      'beat=critical',
-    ]);
+    const refused = reload({ services: [{ ...web, checks: [ttl('beat')] }, ...others] });
+    await expect(refused).rejects.toThrow(/services: web-1: .*beat.*has that id/);
+    expect(Object.fromEntries(checkIds())).toEqual({ 'db beat': 'beat' });
+  });
+
+  it('replaces a check that a client has added, if the files give its id to the same service', async () => {
+    const { reload, own, checkIds } = await start([web]);
+    await own((editor) => editor.putCheck('web-1', ttl('beat')));
+    await reload({ services: [{ ...web, checks: [ttl('beat', { name: 'own' })] }] });
+    expect(Object.fromEntries(checkIds())).toEqual({ 'web-1 own': 'beat' });
   });
 
   it("does not take the id of a client's check for a check that only has this name", async () => {
@@ -165,6 +218,19 @@ describe('a restart', () => {
     await own((editor) => editor.remove('db'));
     await restart();
     expect(Object.fromEntries(checkIds())).toEqual({ 'db alive': 'service:db' });
+  });
+
+  it("takes back the id of a check with a warning, and the client's check gets another", async () => {
+    const { restart, own, warnings, checkIds } = await start([{ ...web, checks: [ttl('beat')] }]);
+    await own((editor) =>
+      editor.put({ ...db, id: 'db', checks: [ttl('beat')] }, { keepChecks: true }),
+    );
+    await restart();
+    expect(Object.fromEntries(checkIds())).toEqual({
+      'web-1 beat': 'beat',
+      'db beat': 'service:db',
+    });
+    expect(warnings).toEqual([{ id: 'db', check: 'beat', takenBy: 'web-1' }]);
   });
 
   it('stores none of what the files say of a check', async () => {

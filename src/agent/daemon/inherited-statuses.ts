@@ -1,6 +1,7 @@
 /**
  * Decides with which status the checks of the files go on. A status describes a server, so it follows the address and
- * what the check asks, whatever the files do to the ids. Does no I/O.
+ * what the check asks, whatever the files do to the ids. A TTL check asks nothing, so only its name tells what it
+ * watches. Does no I/O.
  */
 
 import { checkKinds } from '../../model/checks/check-kinds.ts';
@@ -27,7 +28,8 @@ export function predecessorsOf(
   pairBy((input, added) => [serverOf(input), targetsOf(input, added), input.id]);
   pairBy((input, added) => [serverOf(input), targetsOf(input, added)]);
   pairBy((input) => [serverOf(input), input.id]);
-  pairBy((input) => [serverOf(input)]);
+  // Without a port, any number of servers look alike.
+  pairBy((input) => [serverOf(input), input.port || input.id]);
   pairBy(({ service, id }) => [service, id]);
   return found;
 }
@@ -50,7 +52,7 @@ export function continuedChecks(
   };
   pairBy((check, name) => check.name === name && targetOf(check) === targets.get(name));
   pairBy((check, name) => !added.includes(name) && targetOf(check) === targets.get(name));
-  pairBy((check, name) => check.name === name);
+  pairBy((check, name) => check.name === name && !('ttlMs' in check && targets.has(name)));
   return found;
 }
 
@@ -58,14 +60,19 @@ function serverOf({ service, address = '', port = 0 }: ServiceInput): unknown[] 
   return [service, address, port];
 }
 
-function targetsOf({ checks = [] }: ServiceInput, added: readonly string[]): string[] {
+/** A TTL check tells no two servers apart, so the id of its service stands for it. */
+function targetsOf({ id, checks = [] }: ServiceInput, added: readonly string[]): unknown[] {
   return checks
-    .flatMap((check) => (added.includes(check.name ?? '') ? [] : targetOf(check)))
+    .filter(({ name = '' }) => !added.includes(name))
+    .map((check) => ('ttlMs' in check ? String(id) : targetOf(check)))
     .sort();
 }
 
 /** What a check asks: its URL, its address, its command and so on. */
 function targetOf(check: CheckInput): string {
+  const { name = '', id = name } = check;
+  // A check without a name is called after its position, which passes to the next check when the files drop it.
+  if ('ttlMs' in check) return /^ttl(?:-\d+)?$/.test(name) ? id : name;
   return JSON.stringify(
     Object.values(checkKinds).map(({ key }): unknown => Reflect.get(check, key)),
   );

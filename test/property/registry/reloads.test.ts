@@ -66,7 +66,7 @@ class Model {
   instances = new Map<string, Instance>();
   nodeCheck: { readonly name: string; passes: boolean } | undefined;
 
-  /** A status follows the server, or else the id. What clients have done to an id stays with it. */
+  /** A status follows the server, or else the id, while the check keeps its name. What clients have done to an id stays with it. */
   reload(files: Files): void {
     const { services } = declarationsOf(files);
     const before = this.instances;
@@ -76,16 +76,17 @@ class Model {
       const same = before.get(id)?.service === service ? before.get(id) : undefined;
       const server = before.values().find((one) => one.port === port);
       const from = server ?? (same && !stays(same) ? same : undefined);
+      const name = checks?.[0]?.name ?? '';
       this.instances.set(id, {
         service,
         port,
         tags,
-        check: { name: checks?.[0]?.name ?? '', passes: from?.check?.passes ?? false },
+        check: { name, passes: from?.check?.name === name && from.check.passes },
         hasAddedCheck: same?.hasAddedCheck ?? false,
         isInMaintenance: same?.isInMaintenance ?? false,
       });
     }
-    const passes = this.nodeCheck?.passes ?? false;
+    const passes = this.nodeCheck?.name === files.nodeCheck && this.nodeCheck?.passes === true;
     this.nodeCheck = files.nodeCheck && { name: files.nodeCheck, passes };
   }
 

@@ -27,15 +27,18 @@ export async function startAgentAndReader(first: Declarations, limits = {}) {
   };
   /** Every list of healthy instances that either member has had. */
   const seen: { service: (typeof services)[number]; ports: number[] }[] = [];
+  const warnings: object[] = [];
+  const log = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) };
   const options = { nodes: ['reader', 'agent'], seed: 1, node: { logger: false } } as const;
   const cluster = await startCluster(options, async (node) => {
     const plan = { zone: '', limits, ...files };
-    const setting = { node, plan, file, log: silentLogger, closers: new Closers() };
+    const setting = { node, plan, file, log, closers: new Closers() };
     const agent =
       node.name === 'agent'
         ? await AgentServices.open(setting as unknown as ServicesSetting)
         : undefined;
-    const registry = agent?.registry ?? ((await createRegistry(node)) as ServiceRegistry);
+    const registry =
+      agent?.registry ?? ((await createRegistry(node, { limits })) as ServiceRegistry);
     for (const service of services) {
       registry.watch(service).subscribe(({ instances }) => {
         seen.push({ service, ports: instances.map(({ port }) => port) });
@@ -56,6 +59,7 @@ export async function startAgentAndReader(first: Declarations, limits = {}) {
     checks.map(({ name, status }) => `${name}=${status}`);
   return {
     seen,
+    warnings,
     own: <T>(work: (editor: ServiceRegistry['own']) => Promise<T>) =>
       onAgent(({ registry }) => work(registry.own)),
     reload: (next: Partial<JudgedDeclarations>) => {
