@@ -1,4 +1,4 @@
-/** A full disk of examples/partitioned-log still takes the note. */
+/** A disk of examples/partitioned-log keeps its note: when it is full, and when it loses power. */
 
 import { expect, it } from 'vitest';
 
@@ -15,6 +15,19 @@ const { Store } = (await import(url.href)) as {
     fileOf(partition: number): { append(bytes: Buffer): Promise<void>; create(): Promise<void> };
   };
 };
+
+it('starts with no note that a power cut could take back', async () => {
+  const disk = new SimulatedDisk(() => {});
+  const fs = disk.mount() as { rename(from: string, to: string): Promise<void> };
+  const rename = async (from: string, to: string) => {
+    await fs.rename(from, to);
+    throw new Error('the process has ended');
+  };
+  await expect(new Store(folder, { ...fs, rename }).saveNote('vote')).rejects.toThrow('ended');
+  expect((await new Store(folder, fs).list()).note).toBe('vote');
+  disk.cutPower();
+  expect((await new Store(folder, fs).list()).note).toBe('vote');
+});
 
 it('saves a growing note again and again, and no record takes its space meanwhile', async () => {
   const disk = new SimulatedDisk(() => {});
