@@ -132,6 +132,16 @@ describe('founding', () => {
       expect(reads('a')).toBe('right right');
     });
 
+    it('goes on after giveUp on two servers at the same moment', async () => {
+      const { start, at, run, write, reads } = upgraded();
+      await start('ab');
+      for (const name of 'ab') expect(at(name).giveUp()).toEqual(all);
+      await run(5_000);
+      write('a');
+      await start('c', 10_000);
+      expect(reads('a')).toBe('right right');
+    });
+
     it('does not count a file that the note lacks', async () => {
       const { start, fill, remember, reads } = site({ copies: 1 });
       fill('a');
@@ -273,6 +283,23 @@ describe('giving up', () => {
     },
   );
 
+  it('on a server without a copy reaches a replica that was away, and not at some later restart', async () => {
+    const { start, crash, fleet, disk, at, run, write, reads } = site();
+    await start('abc');
+    await crash('bc', 30_000);
+    await start('d', 0);
+    disk('d').server!.change({ weight: 0 });
+    await run(5_000);
+    fleet.end(disk('a'), 'silent');
+    expect(at('d').giveUp()).toEqual(all);
+    await run(20_000);
+    await start('a', 5_000);
+    expect(all.map((one) => at('a').holds(one))).toEqual([true, true]);
+    await start('bc', 20_000);
+    write('a');
+    expect(reads('b')).toBe('right right');
+  });
+
   it('on both sides of a cut loses no record of either', async () => {
     const { start, fleet, at, run, write, reads } = site({ copies: 2 });
     await start('ab');
@@ -315,6 +342,24 @@ describe('a group', () => {
     await start('a', 10_000);
     expect(reads('b')).toBe('right right');
   });
+
+  it.each([200, 1_000, 2_000])(
+    'takes no copy that is reported bad %i ms after its acquire began',
+    async (ms) => {
+      const { start, crash, disk, at, run, write, reads } = site({ saveMs: 800 });
+      await start('abc', 10_000);
+      write('a');
+      await crash('c', 11_000);
+      await start('d', 0);
+      while (!disk('d').files.has(0)) await run(10);
+      await run(ms);
+      expect(at('d').holds(0)).toBe(false);
+      disk('d').files.delete(0);
+      at('d').reportBadCopy(0);
+      for (let tries = 0; tries < 2_000 && !at('d').holds(0); tries += 1) await run(10);
+      expect([disk('d').files.get(0)?.size, reads('a')]).toEqual([1, 'right right']);
+    },
+  );
 
   it('moves off full disks, each of which has a record that the others lack', async () => {
     const { start, disk, fleet } = site();
