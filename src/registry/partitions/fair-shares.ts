@@ -23,7 +23,7 @@ interface Bounded {
 /**
  * Divides `count * copies` in proportion to the weights, as far as the rules of placement allow: a node holds a
  * partition at most once, and a zone holds it twice only if every zone holds it. `copies` must not exceed the number of
- * nodes. The zones must be numbered without gaps, and the instances of a node must follow each other.
+ * nodes. The zones must be numbered without gaps.
  */
 export function fairShares<T extends Sharer>(
   sharers: readonly T[],
@@ -32,7 +32,7 @@ export function fairShares<T extends Sharer>(
 ): readonly Share<T>[] {
   const byZone: T[][] = [];
   for (const sharer of sharers) (byZone[sharer.zone] ??= []).push(sharer);
-  const zones = byZone.map(byNode);
+  const zones = byZone.map((all) => [...Map.groupBy(all, ({ node }) => node).values()]);
   const spare = Math.max(0, copies - zones.length);
   const ofZones = divide(
     count * copies,
@@ -73,16 +73,6 @@ function sumAt(level: number, parts: readonly Bounded[]): number {
 
 function shareAt(level: number, { weight, min, max }: Bounded): number {
   return Math.min(max, Math.max(min, level * weight));
-}
-
-function byNode<T extends Sharer>(sharers: readonly T[]): readonly T[][] {
-  const nodes: T[][] = [];
-  for (const sharer of sharers) {
-    const last = nodes.at(-1);
-    if (last?.[0]?.node === sharer.node) last.push(sharer);
-    else nodes.push([sharer]);
-  }
-  return nodes;
 }
 
 function weightOf(sharers: readonly Sharer[]): number {

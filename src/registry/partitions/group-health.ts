@@ -55,30 +55,32 @@ export class GroupHealth {
   /** Whether enough of the group is listed to take requests, to choose another group, or to restore its copies. */
   get isAlive(): boolean {
     const { row } = this.sight;
-    const listed = (members: Group): number => members.filter((one) => this.peerOf(one)).length;
-    const intact = this.#intact;
-    const needed = Math.min(sendersMinOf(row), intact.length);
-    return listed(row.group) >= majorityOf(row.group) && listed(intact) >= needed;
+    if (this.listed(row.group).length < majorityOf(row.group)) return false;
+    return this.listed(this.#intact).length >= Math.min(sendersMinOf(row), this.#intact.length);
+  }
+
+  /** The rows that the group has published for this epoch. */
+  get answers(): readonly Row[] {
+    const { row, heard } = this.sight;
+    return rowsOf(row.group, row, heard);
   }
 
   /** Whether most of the group has said that it knows no later epoch. */
   get isConfirmed(): boolean {
-    const { row, heard } = this.sight;
-    return rowsOf(row.group, row, heard).length >= majorityOf(row.group);
+    return this.answers.length >= majorityOf(this.sight.row.group);
   }
 
   /** Whether the group can get no further unless a disk returns or recovers. */
   get isBlocked(): boolean {
     const { row } = this.sight;
     if (!this.isAlive || (row.voted && !this.isViable(row.voted.next))) return true;
-    const able = this.#intact.filter((member) => this.peerOf(member) && !this.isFailing(member));
+    const able = this.listed(this.#intact).filter((peer) => !this.isFailing(peer));
     return able.length < sendersMinOf(row) && this.holding.length < this.replicas.length;
   }
 
   /** The intact replicas that hold the partition. One that is critical or in maintenance takes no requests, but votes. */
   get holding(): readonly Peer[] {
-    const intact = this.#intact;
-    return this.holders.filter(({ member }) => hasDisk(intact, member));
+    return this.holders.filter(({ member }) => hasDisk(this.#intact, member));
   }
 
   get serving(): readonly Peer[] {
@@ -89,8 +91,12 @@ export class GroupHealth {
     return this.sight.disks.get(diskOf(member));
   }
 
-  isFailing(member: Member): boolean {
-    return this.peerOf(member)?.claim.failing.has(this.sight.partition) === true;
+  listed(members: Group): readonly Peer[] {
+    return members.map((member) => this.peerOf(member)).filter((peer) => peer !== undefined);
+  }
+
+  isFailing({ claim }: Peer): boolean {
+    return claim.failing.has(this.sight.partition);
   }
 
   isLost(member: Member): boolean {
@@ -117,13 +123,13 @@ export class GroupHealth {
 
   /** The owners, if `willing` takes back a partition for which it has given way. One that follows no groups never joins. */
   ownersWith(willing?: Peer): readonly Peer[] {
-    const owners = this.sight.view.assignment.ownersOf(this.sight.partition, willing?.key);
-    return owners.map(({ peer }) => peer).filter(({ claim }) => claim.disk !== undefined);
+    const owners = this.sight.view.assignment.peersOf(this.sight.partition, willing?.key);
+    return owners.filter(({ claim }) => claim.disk !== undefined);
   }
 
   /** `undefined` if the `acquire` of this disk has to wait. `isBad` says that it has a file which was reported bad. */
   planFor(self: Member, isBad: boolean): Plan | undefined {
-    const { row, heard } = this.sight;
+    const { row } = this.sight;
     if (!this.isConfirmed || !this.isAlive) return undefined;
     const holding = this.holding.filter(({ member }) => member !== self);
     if (row.copy === 'lost') return this.#restoringFrom(holding, isBad);
@@ -133,7 +139,7 @@ export class GroupHealth {
       if (holding.length > 0) return fetching;
       if (row.copy === 'whole' || row.epoch === epochs.inherited)
         return { origin: 'stored', sources: [] };
-      if (rowsOf(row.group, row, heard).some(({ copy }) => copy === 'whole')) return undefined;
+      if (this.answers.some(({ copy }) => copy === 'whole')) return undefined;
       return { origin: row.era === 0 ? 'new' : 'lost', sources: [] };
     }
     // A holder with the name of a replica fails all requests. So that replica leaves first, unless it is the only one.

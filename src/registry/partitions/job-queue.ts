@@ -2,7 +2,7 @@
 
 import { backOffMs } from '../../utils/back-off.ts';
 import { inNextTurn } from '../../system/tasks/next-turn.ts';
-import type { Clock } from '../clock.ts';
+import type { OwnContext } from './own-context.ts';
 
 export type Job = 'acquire' | 'sync' | 'hand-over' | 'release';
 
@@ -13,19 +13,12 @@ export interface Failure {
   readonly failures: number;
 }
 
-export interface JobQueueOptions {
-  readonly clock: Clock;
-  /** The limit for each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
-  readonly concurrency: number;
-  readonly stuckAfterMs: number;
+/** `concurrency` applies to each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
+export interface JobQueueOptions extends OwnContext {
   /** After `makeRoom`, the job goes on, but no longer counts towards the limit. */
   run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown;
   succeeded(partition: number, job: Job): void;
   failed(partition: number, failure: Failure): void;
-  /** A call has run for `stuckAfterMs`. It goes on, because it may only be slow. */
-  hangs(partition: number, job: Job): void;
-  /** Such a call has ended. */
-  recovered(): void;
 }
 
 interface Wanted {
@@ -39,6 +32,11 @@ const retries = { firstMs: 100, maxMs: 5_000 };
 
 /** The queue yields to the event loop after this many calls. Calls that return at once would otherwise block it. */
 export const jobsPerTurnMax = 256;
+
+/** The user's function that a job calls. */
+export function callOf(job: Job): string {
+  return job === 'hand-over' ? 'sync' : job;
+}
 
 export class JobQueue {
   readonly #options: JobQueueOptions;
@@ -121,14 +119,17 @@ export class JobQueue {
   }
 
   async #run(partition: number, wanted: Wanted): Promise<void> {
+    const { service, stuckAfterMs, clock, log } = this.#options;
     const { job } = wanted;
     const lane = this.#laneOf(job);
     const controller = new AbortController();
     this.#running.set(partition, controller);
     lane.running.add(partition);
-    const cancelWatch = this.#options.clock.after(this.#options.stuckAfterMs, () => {
+    // Such a call goes on, because it may only be slow.
+    const cancelWatch = clock.after(stuckAfterMs, () => {
       this.#hanging.set(partition, job);
-      this.#options.hangs(partition, job);
+      log.warn({ service, partition }, `${callOf(job)} has not ended within stuckAfterMs`);
+      this.#options.wake();
     });
     const makeRoom = (): void => {
       lane.running.delete(partition);
@@ -141,7 +142,7 @@ export class JobQueue {
       (error: unknown) => ({ error }),
     );
     cancelWatch();
-    if (this.#hanging.delete(partition)) this.#options.recovered();
+    if (this.#hanging.delete(partition)) this.#options.wake();
     this.#running.delete(partition);
     lane.running.delete(partition);
     if (controller.signal.aborted) {
@@ -162,8 +163,6 @@ export class JobQueue {
   }
 
   #laneOf(job: Job): { readonly due: Set<number>; readonly running: Set<number> } {
-    const lane = this.#lanes.get(job) ?? { due: new Set(), running: new Set() };
-    this.#lanes.set(job, lane);
-    return lane;
+    return this.#lanes.getOrInsertComputed(job, () => ({ due: new Set(), running: new Set() }));
   }
 }

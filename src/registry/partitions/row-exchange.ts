@@ -1,22 +1,16 @@
 /** Passes rows between the disks. A disk publishes a row while it asks for news, or while another disk's claim does. */
 
 import { setMember } from '../../utils/set-member.ts';
-import type { Clock } from '../clock.ts';
 import { compareEpochs, diskOf, epochs, hasDisk, rowsOf } from './agreement.ts';
 import type { Member, Row } from './agreement.ts';
 import type { GroupHealth } from './group-health.ts';
+import type { OwnContext } from './own-context.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 import { textOf } from './row-codec.ts';
 import type { Page, Told } from './row-codec.ts';
 import { RowPages } from './row-pages.ts';
 import type { RowStore } from './row-store.ts';
-
-export interface RowExchangeOptions {
-  readonly view: PartitionView;
-  readonly clock: Clock;
-  wake(): void;
-}
 
 /** Only a listed disk can answer. So a partition that waits for others asks nothing, and the claims come to rest. */
 export function needsNews(health: GroupHealth): boolean {
@@ -30,15 +24,8 @@ export function needsNews(health: GroupHealth): boolean {
     owners.includes(peer) ||
     peer.claim.declined.has(partition) ||
     (!isConfirmed && peer.claim.stored.has(partition));
-  const members = row.group.flatMap((member) => health.peerOf(member) ?? []);
-  const listed = [...members, ...disks.values().filter(isConcerned)];
-  return (
-    rowsOf(
-      listed.map(({ member }) => member),
-      row,
-      heard,
-    ).length < listed.length
-  );
+  const listed = [...health.listed(row.group), ...disks.values().filter(isConcerned)];
+  return listed.some(({ member }) => rowsOf([member], row, heard).length === 0);
 }
 
 export class RowExchange {
@@ -54,7 +41,7 @@ export class RowExchange {
   /** What this disk says of each partition. It is renewed after each `ask`. */
   readonly #told = new Map<number, Told>();
 
-  constructor(store: RowStore, options: RowExchangeOptions) {
+  constructor(store: RowStore, options: OwnContext) {
     this.#store = store;
     this.#view = options.view;
     this.#pages = new RowPages(options.clock, () => options.wake());
@@ -122,7 +109,8 @@ export class RowExchange {
     return page;
   }
 
-  rest(): void {
+  /** Ends the timer that only a registered instance needs. */
+  stop(): void {
     this.#pages.stop();
   }
 }

@@ -29,6 +29,11 @@ export class RowStore {
     this.#rows.set(partition, row);
   }
 
+  /** The partitions of which the note on the disk may say something outdated. */
+  get unsaved(): readonly number[] {
+    return this.#changedIn(this.#rows);
+  }
+
   /** The rows for a save that begins now. */
   snapshot(): Rows {
     for (const partition of wholeIn(this.#rows)) this.#mayBeWhole.add(partition);
@@ -37,8 +42,7 @@ export class RowStore {
 
   /** The save of this snapshot has succeeded. Returns the partitions that it has changed. */
   saved(snapshot: Rows): readonly number[] {
-    const changed = snapshot.keys().filter((one) => snapshot.get(one) !== this.#saved.get(one));
-    const partitions = changed.toArray();
+    const partitions = this.#changedIn(snapshot);
     this.#saved = snapshot;
     this.#mayBeWhole = new Set(wholeIn(snapshot));
     return partitions;
@@ -57,8 +61,12 @@ export class RowStore {
     const copy = row.copy === 'whole' && saved.copy !== 'whole' ? 'none' : row.copy;
     return { era, epoch, group, missed, copy, promised, voted };
   }
+
+  #changedIn(rows: Rows): readonly number[] {
+    return [...rows.keys()].filter((one) => rows.get(one) !== this.#saved.get(one));
+  }
 }
 
-function wholeIn(rows: Rows): Iterable<number> {
+export function wholeIn(rows: Rows): Iterable<number> {
   return rows.keys().filter((partition) => rows.get(partition)?.copy === 'whole');
 }

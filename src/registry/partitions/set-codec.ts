@@ -3,7 +3,8 @@
 export const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
 /** Uses the shorter of two forms: `b` and a bitmap, or `g` and the gaps between the numbers. */
-export function encodeSet(sorted: readonly number[]): string {
+export function encodeSet(numbers: Iterable<number>): string {
+  const sorted = Uint32Array.from(numbers).sort();
   const bitmap = new Uint8Array(Math.ceil(((sorted.at(-1) ?? -1) + 1) / 6));
   let gaps = '';
   let next = 0;
