@@ -22,7 +22,7 @@ import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 
 /** One partition, as this disk sees it at one moment. */
-export interface Sight {
+export interface Snapshot {
   readonly view: PartitionView;
   /** The listed instances of this disk's cluster, by their disks. */
   readonly disks: ReadonlyMap<string, Peer>;
@@ -38,41 +38,41 @@ export interface Plan {
 }
 
 export class GroupHealth {
-  readonly sight: Sight;
+  readonly snapshot: Snapshot;
   readonly replicas: Group;
   /** All that hold the partition, best first. That includes new copies, which are not in the group yet. */
   readonly holders: readonly Peer[];
   /** The replicas that are not known to be lost. */
   readonly #intact: Group;
 
-  constructor(sight: Sight) {
-    this.sight = sight;
-    this.replicas = replicasOf(sight.row.group);
-    this.holders = sight.view.holders.peersOf(sight.partition);
+  constructor(snapshot: Snapshot) {
+    this.snapshot = snapshot;
+    this.replicas = replicasOf(snapshot.row.group);
+    this.holders = snapshot.view.holders.peersOf(snapshot.partition);
     this.#intact = this.replicas.filter((member) => !this.isLost(member));
   }
 
   /** Whether enough of the group is listed to take requests, to choose another group, or to restore its copies. */
   get isAlive(): boolean {
-    const { row } = this.sight;
+    const { row } = this.snapshot;
     if (this.listed(row.group).length < majorityOf(row.group)) return false;
     return this.listed(this.#intact).length >= Math.min(sendersMinOf(row), this.#intact.length);
   }
 
   /** The rows that the group has published for this epoch. */
   get answers(): readonly Row[] {
-    const { row, heard } = this.sight;
+    const { row, heard } = this.snapshot;
     return rowsOf(row.group, row, heard);
   }
 
   /** Whether most of the group has said that it knows no later epoch. */
   get isConfirmed(): boolean {
-    return this.answers.length >= majorityOf(this.sight.row.group);
+    return this.answers.length >= majorityOf(this.snapshot.row.group);
   }
 
   /** Whether the group can get no further unless a disk returns or recovers. */
   get isBlocked(): boolean {
-    const { row } = this.sight;
+    const { row } = this.snapshot;
     if (!this.isAlive || (row.voted && !this.isViable(row.voted.next))) return true;
     const able = this.listed(this.#intact).filter((peer) => !this.isFailing(peer));
     return able.length < sendersMinOf(row) && this.holding.length < this.replicas.length;
@@ -88,7 +88,7 @@ export class GroupHealth {
   }
 
   peerOf(member: Member): Peer | undefined {
-    return this.sight.disks.get(diskOf(member));
+    return this.snapshot.disks.get(diskOf(member));
   }
 
   listed(members: Group): readonly Peer[] {
@@ -96,11 +96,11 @@ export class GroupHealth {
   }
 
   isFailing({ claim }: Peer): boolean {
-    return claim.failing.has(this.sight.partition);
+    return claim.failing.has(this.snapshot.partition);
   }
 
   isLost(member: Member): boolean {
-    const { row, heard } = this.sight;
+    const { row, heard } = this.snapshot;
     if (hasDisk(row.missed, member)) return true;
     const said = heard.get(diskOf(member));
     if (said?.copy !== 'lost' || compareEpochs(said, row) !== 0) return false;
@@ -123,13 +123,13 @@ export class GroupHealth {
 
   /** The owners, if `willing` takes back a partition for which it has given way. One that follows no groups never joins. */
   ownersWith(willing?: Peer): readonly Peer[] {
-    const owners = this.sight.view.assignment.peersOf(this.sight.partition, willing?.key);
+    const owners = this.snapshot.view.assignment.peersOf(this.snapshot.partition, willing?.key);
     return owners.filter(({ claim }) => claim.disk !== undefined);
   }
 
   /** `undefined` if the `acquire` of this disk has to wait. `isBad` says that it has a file which was reported bad. */
   planFor(self: Member, isBad: boolean): Plan | undefined {
-    const { row } = this.sight;
+    const { row } = this.snapshot;
     if (!this.isConfirmed || !this.isAlive) return undefined;
     const holding = this.holding.filter(({ member }) => member !== self);
     if (row.copy === 'lost') return this.#restoringFrom(holding, isBad);
@@ -154,7 +154,7 @@ export class GroupHealth {
    */
   #restoringFrom(holding: readonly Peer[], isBad: boolean): Plan | undefined {
     const intact = this.#intact;
-    if (intact.length >= sendersMinOf(this.sight.row) || holding.length < intact.length)
+    if (intact.length >= sendersMinOf(this.snapshot.row) || holding.length < intact.length)
       return undefined;
     if (holding.length > 0) return { origin: 'holders', sources: holding };
     // Only the program can tell whether a fault of all disks has passed.

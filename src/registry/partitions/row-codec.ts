@@ -4,11 +4,11 @@ import type { Ballot, Group, Row } from './agreement.ts';
 import { decodeSet, digits, encodeSet } from './set-codec.ts';
 
 /** A row in a claim. `asks` says that the disk waits for news from the others, which then publish their own rows. */
-export interface Told extends Row {
+export interface PublishedRow extends Row {
   readonly asks: boolean;
 }
 
-export type Page = readonly (readonly [row: Told, partitions: readonly number[]])[];
+export type Page = readonly (readonly [row: PublishedRow, partitions: readonly number[]])[];
 
 /** Maximum number of members that the rows of one claim name, because a group has one digit for each. */
 export const membersMax = 64;
@@ -20,7 +20,7 @@ const rowPattern =
 const texts = new WeakMap<Row, string>();
 
 /** Equal rows have the same text. */
-export function textOf(row: Row & Partial<Told>): string {
+export function textOf(row: Row & Partial<PublishedRow>): string {
   return texts.getOrInsertComputed(row, () => partsOf(row, String).join('~'));
 }
 
@@ -29,7 +29,7 @@ export function membersOf({ group, missed, promised, voted }: Row): Group {
 }
 
 /** The length of a row without its partitions. `added` are the members that it adds to the table. */
-export function bytesOfRow(row: Told, added: Iterable<string>): number {
+export function bytesOfRow(row: PublishedRow, added: Iterable<string>): number {
   const { length } = partsOf(row, (group) => '-'.repeat(group.length)).join('~');
   return '.R~'.length + length + [...added, ''].join('~').length;
 }
@@ -73,7 +73,7 @@ export function decodePage(fields: readonly string[], count: number): Page {
 }
 
 function partsOf(
-  row: Row & Partial<Told>,
+  row: Row & Partial<PublishedRow>,
   text: (group: Group) => string,
 ): readonly (string | number)[] {
   const { era, epoch, copy, asks, group, missed, promised, voted } = row;

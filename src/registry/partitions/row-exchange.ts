@@ -8,13 +8,13 @@ import type { OwnContext } from './own-context.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 import { textOf } from './row-codec.ts';
-import type { Page, Told } from './row-codec.ts';
+import type { Page, PublishedRow } from './row-codec.ts';
 import { RowPages } from './row-pages.ts';
 import type { RowStore } from './row-store.ts';
 
 /** Only a listed disk can answer. So a partition that waits for others asks nothing, and the claims come to rest. */
 export function needsNews(health: GroupHealth): boolean {
-  const { disks, partition, row, heard } = health.sight;
+  const { disks, partition, row, heard } = health.snapshot;
   if (row.epoch === epochs.unknown) return true;
   if ((row.promised || row.copy === 'lost') && health.isAlive) return true;
   const { isConfirmed, holders } = health;
@@ -39,7 +39,7 @@ export class RowExchange {
   /** Those whose answer has not had its turn yet. The question may have left its page by then. */
   readonly #owed = new Set<number>();
   /** What this disk says of each partition. It is renewed after each `ask`. */
-  readonly #told = new Map<number, Told>();
+  readonly #published = new Map<number, PublishedRow>();
 
   constructor(store: RowStore, options: OwnContext) {
     this.#store = store;
@@ -91,17 +91,19 @@ export class RowExchange {
   /** Says whether this disk needs news of a partition, whose row may have changed. */
   ask(partition: number, asks: boolean): void {
     setMember(this.#asking, partition, asks);
-    this.#told.delete(partition);
+    this.#published.delete(partition);
   }
 
   pageOf(bytesMax: number): Page {
-    const toldOf = (partition: number): Told => ({
+    const rowOf = (partition: number): PublishedRow => ({
       ...this.#store.publishedOf(partition),
       asks: this.#asking.has(partition),
     });
-    const rows = (): Map<number, Told> => {
+    const rows = (): Map<number, PublishedRow> => {
       const partitions = [...this.#asking, ...this.#asked, ...this.#owed];
-      return new Map(partitions.map((one) => [one, this.#told.getOrInsertComputed(one, toldOf)]));
+      return new Map(
+        partitions.map((one) => [one, this.#published.getOrInsertComputed(one, rowOf)]),
+      );
     };
     const before = this.#pages.page;
     const page = this.#pages.pageOf(rows, bytesMax);

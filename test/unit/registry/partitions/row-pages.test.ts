@@ -3,18 +3,18 @@
 import { expect, it } from 'vitest';
 
 import { encodePage } from '../../../../src/registry/partitions/row-codec.ts';
-import type { Page, Told } from '../../../../src/registry/partitions/row-codec.ts';
+import type { Page, PublishedRow } from '../../../../src/registry/partitions/row-codec.ts';
 import { RowPages } from '../../../../src/registry/partitions/row-pages.ts';
 import { Time } from './world.ts';
 
 const bytesMax = 1_200;
 
-function rowOf(seed: number): Told {
+function rowOf(seed: number): PublishedRow {
   const group = [1, 7, 13].map((step) => `disk${(seed * step) % 90}@node${step}`);
   return { era: 0, epoch: seed, group, missed: [], copy: 'whole', asks: true };
 }
 
-function turnsOf(rows: ReadonlyMap<number, Told>) {
+function turnsOf(rows: ReadonlyMap<number, PublishedRow>) {
   const [time, shown] = [new Time(), [] as Page[]];
   const show = (): void => {
     const page = pages.pageOf(() => rows, bytesMax);
