@@ -15,7 +15,7 @@ export interface Failure {
 
 /** `concurrency` applies to each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
 export interface JobQueueOptions extends OwnContext {
-  /** After `makeRoom`, the job goes on, but no longer counts towards the limit. */
+  /** After `makeRoom`, the job goes on, but no longer counts towards the limit, or as a call that hangs. */
   run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown;
   succeeded(partition: number, job: Job): void;
   failed(partition: number, failure: Failure): void;
@@ -131,8 +131,13 @@ export class JobQueue {
       log.warn({ service, partition }, `${callOf(job)} has not ended within stuckAfterMs`);
       this.#options.wake();
     });
-    const makeRoom = (): void => {
+    const endCall = (): void => {
+      cancelWatch();
+      if (this.#hanging.delete(partition)) this.#options.wake();
       lane.running.delete(partition);
+    };
+    const makeRoom = (): void => {
+      endCall();
       this.startDue();
     };
     const call = async (): Promise<unknown> =>
@@ -141,10 +146,8 @@ export class JobQueue {
       () => undefined,
       (error: unknown) => ({ error }),
     );
-    cancelWatch();
-    if (this.#hanging.delete(partition)) this.#options.wake();
+    endCall();
     this.#running.delete(partition);
-    lane.running.delete(partition);
     if (controller.signal.aborted) {
       // An aborted call may have returned early, so its success does not count.
       if (this.#wanted.get(partition) === wanted) lane.due.add(partition);

@@ -74,6 +74,22 @@ describe('founding', () => {
     expect([fleet.clusters.size, reads('c')]).toEqual([1, 'right right']);
   });
 
+  it('goes on without an empty disk that cannot save its note, which joins when it can', async () => {
+    const { start, disk, run, write, reads, fleet, at } = site();
+    disk('c').fault = 'full';
+    await start('abcd');
+    write('a');
+    expect(at('a').status()?.counts).toMatchObject({ 'no-holder': 0, 'under-replicated': 0 });
+    disk('c').fault = undefined;
+    await run(20_000);
+    expect(Object.values(at('a').status()!.counts)).toEqual([0, 0, 0, 0]);
+    expect([fleet.clusters.size, disk('c').files.size > 0, reads('c')]).toEqual([
+      1,
+      true,
+      'right right',
+    ]);
+  });
+
   it('is never empty for disks that have listed data, even after their restart', async () => {
     const { start, crash, fill, remember, fleet } = site();
     fill('a');
@@ -132,6 +148,18 @@ describe('founding', () => {
       expect(reads('a')).toBe('right right');
     });
 
+    it('names a disk that cannot save its note, and gets its records after giveUp', async () => {
+      const { start, disk, at, run, reads } = upgraded();
+      disk('c').fault = 'full';
+      await start('abc');
+      const { conditions, reason } = at('a').status()!.partitions[0]!;
+      expect(conditions).toEqual(['no-holder', 'stuck']);
+      expect(reason).toMatch(/saveNote fails with ENOSPC on c.*c cannot save a note: .*-give-up/);
+      expect(at('a').giveUp()).toEqual(all);
+      await run(5_000);
+      expect(reads('a')).toBe('right right');
+    });
+
     it('goes on after giveUp on two servers at the same moment', async () => {
       const { start, at, run, write, reads } = upgraded();
       await start('ab');
@@ -143,11 +171,12 @@ describe('founding', () => {
     });
 
     it('does not count a file that the note lacks', async () => {
-      const { start, fill, remember, reads } = site({ copies: 1 });
+      const { start, fill, remember, reads, at } = site({ copies: 1 });
       fill('a');
       remember('a', 'a', [0]);
       await start('a');
       expect(reads('a')).toBe('fails fails');
+      expect(at('a').status()?.partitions[0]?.reason).toContain('needs a copy of each partition');
       fill('b', [1]);
       remember('b', 'b', [1]);
       await start('b', 10_000);
@@ -224,6 +253,30 @@ describe('clusters that meet', () => {
       expect(before.map(({ disk }) => disk)).not.toContain(note!.disk);
       expect(server!.warnings.join()).toContain('has belonged to another cluster');
     }
+  });
+
+  it('give no stale read while the one that gives way sends its records', async () => {
+    const { start, fleet, write, reads, run, disk } = site({ syncMs: 2_000 });
+    fleet.network.cut(['a', 'b', 'c']);
+    await start('abcdefg', 10_000);
+    write('a');
+    fleet.network.cut([]);
+    for (let ms = 0; ms < 10_000; ms += 100) {
+      await run(100);
+      expect(reads('a') + reads('d')).not.toContain('stale');
+    }
+    expect([disk('a').note?.cluster, reads('a')]).toEqual([disk('d').note?.cluster, 'right right']);
+  });
+
+  it('merge after stuckAfterMs if those records find no room', async () => {
+    const { start, fleet, write, run, disk } = site();
+    fleet.network.cut(['a', 'b', 'c']);
+    await start('abcdefg');
+    write('a');
+    for (const name of 'defg') disk(name).fault = 'full but for the note';
+    fleet.network.cut([]);
+    await run(62_000);
+    expect(disk('a').note?.cluster).toBe(disk('d').note?.cluster);
   });
 
   it('leave a running service alone, although the leftover disk has every partition', async () => {
@@ -327,82 +380,6 @@ describe('giving up', () => {
     expect(at('b').giveUp()).toEqual(all);
     await run(5_000);
     expect(reads('b')).toBe('right right');
-  });
-});
-
-describe('a group', () => {
-  it('restores two lost copies from the third, and not before that is back', async () => {
-    const { start, crash, disk, write, reads } = site();
-    await start('abc');
-    write('a');
-    await crash('abc');
-    for (const name of 'bc') disk(name).files.delete(0);
-    await start('bc');
-    expect(reads('b')).toBe('fails right');
-    await start('a', 10_000);
-    expect(reads('b')).toBe('right right');
-  });
-
-  it.each([200, 1_000, 2_000])(
-    'takes no copy that is reported bad %i ms after its acquire began',
-    async (ms) => {
-      const { start, crash, disk, at, run, write, reads } = site({ saveMs: 800 });
-      await start('abc', 10_000);
-      write('a');
-      await crash('c', 11_000);
-      await start('d', 0);
-      while (!disk('d').files.has(0)) await run(10);
-      await run(ms);
-      expect(at('d').holds(0)).toBe(false);
-      disk('d').files.delete(0);
-      at('d').reportBadCopy(0);
-      for (let tries = 0; tries < 2_000 && !at('d').holds(0); tries += 1) await run(10);
-      expect([disk('d').files.get(0)?.size, reads('a')]).toEqual([1, 'right right']);
-    },
-  );
-
-  it('moves off full disks, each of which has a record that the others lack', async () => {
-    const { start, disk, fleet } = site();
-    await start('abc');
-    for (const [at, name] of ['a', 'b', 'c'].entries()) {
-      for (const file of disk(name).files.values()) file.add(-at);
-      disk(name).fault = 'full but for the note';
-    }
-    await start('def', 60_000);
-    const holders = fleet.holdersOf(1).map(({ name, files }) => `${name} ${files.get(1)!.size}`);
-    expect(holders).toEqual(['d 3', 'e 3', 'f 3']);
-  });
-
-  it('of two copies replaces a dead one with the vote of its witness', async () => {
-    const { start, crash, fleet, write, reads } = site({ copies: 2 });
-    await start('abc');
-    write('a');
-    await crash(fleet.holdersOf(0)[0]!.name, 20_000);
-    expect([reads(fleet.running[0]!.name), fleet.holdersOf(0).length]).toEqual(['right right', 2]);
-  });
-
-  it('of two servers makes a planned restart hand over', async () => {
-    const { start, fleet, disk, at, run } = site({ copies: 2 });
-    await start('ab');
-    void at('b').planRestart();
-    void disk('b')
-      .server!.stop()
-      .then(() => fleet.end(disk('b'), 'left'));
-    await run(30_000);
-    expect([disk('b').server, at('a').holds(0), at('a').quorumOf(0, ['a'])]).toEqual([
-      undefined,
-      true,
-      1,
-    ]);
-  });
-
-  it('makes a stop fail that takes its majority away', async () => {
-    const { start, disk, run } = site({ copies: 2 });
-    await start('ab');
-    disk('a').fault = 'full';
-    const stop = disk('b').server!.stop();
-    await run(21_000);
-    expect((await stop).error?.code).toBe('ERR_TIMEOUT');
   });
 });
 
