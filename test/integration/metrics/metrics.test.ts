@@ -93,7 +93,7 @@ describe('a registry of @prometheus-io/client', () => {
     'serves Folkmoot’s metrics beside its own, merged or not, as %s',
     async (contentType) => {
       const [own, folkmoot] = [new Registry(), new Registry()];
-      for (const register of [own, folkmoot]) register.setContentType(contentType as never);
+      for (const register of [own, folkmoot]) register.setContentType(contentType);
       new Counter({ name: 'orders_total', help: 'Orders', registers: [own] }).inc();
       registerMetrics(node, folkmoot);
       const accept = contentType.split(';')[0];

@@ -28,7 +28,10 @@ function run(program: string): string {
       setInterval(() => undefined, 1000);
       process.kill(process.pid, 'SIGTERM');
     }`;
-  using project = new HostProject({ 'app.mjs': prelude + program }, ['folkmoot', '@prometheus-io/client']);
+  using project = new HostProject({ 'app.mjs': prelude + program }, [
+    'folkmoot',
+    '@prometheus-io/client',
+  ]);
   return project.node(['--expose-gc', 'app.mjs']).trim();
 }
 

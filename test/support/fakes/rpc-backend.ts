@@ -5,6 +5,5 @@ import type { RpcBackend } from 'folkmoot/rpc';
 import { NodeBackend } from '../../../src/ports/rpc/node-backend.ts';
 
 export function backendOf(node: FolkmootNode): RpcBackend {
-  // The package's types and those of the source differ only in the brand of their error class.
-  return new NodeBackend(node as never);
+  return new NodeBackend(node);
 }
