@@ -6,7 +6,9 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { RegistrarRequest } from '../../../src/checks/registrar-protocol.ts';
 import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
+import { CallQueue } from '../../../src/registry/own-services/call-queue.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { settled } from '../../support/fakes/manual-clock.ts';
 import { put, refused, registration, Stage, tcp } from '../../unit/checks/stage.ts';
@@ -71,17 +73,21 @@ describe('after any registrations and check results, a node', () => {
           const stage = new Stage();
           const engine = new Engine(stage, lateMs);
           const replies: Promise<unknown>[] = [];
+          // As in a registry, this queue orders the requests for one id. The registrar has no queue of its own.
+          const queue = new CallQueue();
+          const send = (which: string, request: RegistrarRequest): void =>
+            void replies.push(queue.inOrder(which, () => stage.registrar.request(request)));
           for (const one of steps) {
             switch (one.kind) {
               case 'register': {
                 const checks = one.checks.map((name) => ({ ...tcp, name, fall: one.fall }));
                 const spec = registration(checks, { id: one.id });
-                replies.push(stage.registrar.request({ kind: 'register', registration: spec }));
+                send(one.id, { kind: 'register', registration: spec });
                 break;
               }
               case 'deregister':
               case 'set-mode':
-                replies.push(stage.registrar.request({ ...one, awaitSpread: false }));
+                send(one.id, { ...one, awaitSpread: false });
                 break;
               case 'results':
                 stage.does = () => Promise.resolve({ status: one.status, output: '' });
