@@ -1,5 +1,12 @@
 /** The reports of `npm run test:property`: a summary that fits one screen, and the list of all guarantees that held. */
 
+/** The lines that the command prints before it installs or builds anything. */
+export const opening = [
+  'Checking the properties, which takes a few minutes. The same seed draws the same',
+  'cases. To draw others, run: FOLKMOOT_SEED=$RANDOM npm run test:property',
+  '',
+];
+
 /** Each heading with the beginnings of its paths in `test/property`, in the order of the report. */
 const topics = {
   Convergence: [
