@@ -12,7 +12,7 @@ import { launch, whenReady } from '../bench/agents/agent.ts';
 import type { Agent } from '../bench/agents/agent.ts';
 import { pause } from '../bench/harness/pause.ts';
 import { newestPeer } from '../test/support/machine/peer-records.ts';
-import { Dice } from './support/random.ts';
+import { Dice } from '../test/support/runner/dice.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import { rpcView, untilAllSee } from './support/views.ts';
 import type { Seer } from './support/views.ts';

@@ -1,7 +1,7 @@
-/** The stories of `test/sim/mass-events.ts` in a large simulated fleet, one after another. */
+/** The stories of `test/support/simulation/mass-events.ts` in a large simulated fleet, one after another. */
 
-import { Fleet, massEvents } from '../test/sim/mass-events.ts';
-import type { Times } from '../test/sim/mass-events.ts';
+import { Fleet, massEvents } from '../test/support/simulation/mass-events.ts';
+import type { Times } from '../test/support/simulation/mass-events.ts';
 import { stressScenario } from './support/scenario.ts';
 
 export default stressScenario({

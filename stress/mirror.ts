@@ -18,7 +18,7 @@ import { Crew } from '../test/support/processes/crew.ts';
 import { startFolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
 import { TcpGate } from '../test/support/network/tcp-gate.ts';
-import { Dice } from './support/random.ts';
+import { Dice } from '../test/support/runner/dice.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Result } from './support/scenario.ts';
 

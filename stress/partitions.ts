@@ -12,7 +12,7 @@ import type { Network } from '../test/support/machine/namespaces.ts';
 import { startHostedNode } from '../test/support/nodes/folkmoot-host.ts';
 import { newestPeer } from '../test/support/machine/peer-records.ts';
 import type { Observer } from '../test/support/agents/view.ts';
-import { Dice } from './support/random.ts';
+import { Dice } from '../test/support/runner/dice.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 import type { Result } from './support/scenario.ts';
 import { untilAllSee } from './support/views.ts';

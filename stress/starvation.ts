@@ -12,7 +12,7 @@ import { pause, until } from '../bench/harness/pause.ts';
 import { newestPeer } from '../test/support/machine/peer-records.ts';
 import { watchFailures } from './support/false-failures.ts';
 import { runFirst } from './support/priority.ts';
-import { Dice } from './support/random.ts';
+import { Dice } from '../test/support/runner/dice.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
 interface Rhythm {

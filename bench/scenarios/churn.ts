@@ -7,7 +7,9 @@ import { promisify } from 'node:util';
 import type { Scenario } from '../harness/scenario.ts';
 import { sum } from '../harness/statistics.ts';
 
-const program = fileURLToPath(new URL('../swarm/churn-process.mjs', import.meta.url));
+const program = fileURLToPath(
+  new URL('../../test/support/nodes/churn-process.mjs', import.meta.url),
+);
 const memory = { unit: 'MB', better: 'lower' } as const;
 
 export const churn: Scenario = {

@@ -1,7 +1,7 @@
 /** Checks a subject: round after round of drawn scripts, until the time is over or an invariant is violated. */
 
 import { errorMessage } from '../../src/utils/error-message.ts';
-import { Dice } from '../../stress/support/random.ts';
+import { Dice } from '../support/runner/dice.ts';
 import { drawScript, formatScript, shrinkScript } from './script.ts';
 import type { Step } from './script.ts';
 import { instancesOf } from './subject.ts';

@@ -1,6 +1,6 @@
 /** The script of one round: drawn from a seed, and written as one line that can be played again. Pure. */
 
-import type { Dice } from '../../stress/support/random.ts';
+import type { Dice } from '../support/runner/dice.ts';
 
 /** What an owner can do with an instance, and the state that this asks for. */
 export const calls = {

@@ -1,9 +1,10 @@
 /** One subject with its processes: plays scripts on it, and judges each. */
 
+import { setTimeout as pause } from 'node:timers/promises';
+
 import type { ObservedRegistry } from 'folkmoot/observer';
 import type { Subscription } from 'rxjs';
 
-import { pause } from '../../bench/harness/pause.ts';
 import { errorMessage } from '../../src/utils/error-message.ts';
 import type { Child } from '../support/processes/child.ts';
 import { History } from './history.ts';

@@ -11,7 +11,7 @@ import { AbstractConnector, Redis } from 'ioredis';
 import pg from 'pg';
 import { describe, expect, it } from 'vitest';
 
-import { embed } from '../integration/node/embedded.ts';
+import { embed } from '../support/nodes/embedded.ts';
 import { certificates } from '../support/tls/certificates.ts';
 import {
   postgresFolder,

@@ -6,7 +6,7 @@ import type { NodeOptions } from 'folkmoot';
 import { connectRpc } from 'folkmoot/rpc';
 import { expect, it } from 'vitest';
 
-import { makePlace } from '../integration/node/snapshot-place.ts';
+import { makePlace } from '../support/snapshot/snapshot-place.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { allSeeStatus } from '../support/agents/view.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';

@@ -1,7 +1,7 @@
 /** Each user event reaches every Go agent and every Folkmoot node once. */
 
 import { expect, it } from 'vitest';
-import { at } from '../integration/node/embedded.ts';
+import { at } from '../support/nodes/embedded.ts';
 import { Crew } from '../support/processes/crew.ts';
 import {
   expectAllHear,

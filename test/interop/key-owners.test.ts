@@ -8,7 +8,7 @@ import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
-import { embed } from '../integration/node/embedded.ts';
+import { embed } from '../support/nodes/embedded.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';

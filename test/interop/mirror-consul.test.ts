@@ -24,7 +24,7 @@ import { resolved } from '../support/contracts/registry-contract.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
 import { Customer, startShop } from '../support/load/shop.ts';
 import { waitFor } from '../support/results/wait-for.ts';
-import { embed } from '../integration/node/embedded.ts';
+import { embed } from '../support/nodes/embedded.ts';
 
 const script = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 const { status, version, reason } = consulPeer ?? {};

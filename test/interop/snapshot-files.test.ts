@@ -15,8 +15,8 @@ import { describeWithPeers } from '../support/machine/peers.ts';
 import { makeFolder, removeFolder } from '../support/machine/temporary-folder.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
 import { waitFor } from '../support/results/wait-for.ts';
-import { joined, replayOptions, replayed } from '../unit/snapshot/world.ts';
-import type { PlainState } from '../unit/snapshot/world.ts';
+import { joined, replayOptions, replayed } from '../support/snapshot/snapshot-fixture.ts';
+import type { PlainState } from '../support/snapshot/snapshot-fixture.ts';
 
 describeWithPeers('a snapshot file', (peer) => {
   it('of Folkmoot brings a Go agent back into its cluster, with its clocks', async () => {

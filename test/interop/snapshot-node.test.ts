@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import type { NodeOptions } from 'folkmoot';
-import { Program, makePlace, untilFileSays } from '../integration/node/snapshot-place.ts';
+import { Program, makePlace, untilFileSays } from '../support/snapshot/snapshot-place.ts';
 import { Crew } from '../support/processes/crew.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';

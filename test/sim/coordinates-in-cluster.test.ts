@@ -7,8 +7,8 @@ import { Engine } from '../../src/core/engine.ts';
 import { seededRandom } from '../../src/utils/random.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
-import { accuracyOf, circle, grid, line, scattered } from '../unit/coordinates/layouts.ts';
-import type { Accuracy, Truth } from '../unit/coordinates/layouts.ts';
+import { accuracyOf, circle, grid, line, scattered } from '../support/simulation/layouts.ts';
+import type { Accuracy, Truth } from '../support/simulation/layouts.ts';
 
 const nodes = 16;
 const minuteMs = 60_000;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
-import { emit } from './quiet-cluster.ts';
+import { emit } from '../support/simulation/quiet-cluster.ts';
 
 interface Load {
   readonly nodes: number;

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { retransmitLimit } from '../../src/core/scaling.ts';
 import { profiles } from '../../src/node/options/profiles.ts';
 import type { Simulation } from '../../src/testing/index.ts';
-import { emit, settled } from './quiet-cluster.ts';
-import { seeds } from './to-survive.ts';
+import { emit, settled } from '../support/simulation/quiet-cluster.ts';
+import { seeds } from '../support/simulation/to-survive.ts';
 
 interface Spread {
   /** Until each event was everywhere, in virtual ms, in order. */

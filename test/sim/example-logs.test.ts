@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { SimulatedDisk } from '../property/registry/simulated-disk.ts';
+import { SimulatedDisk } from '../support/example-logs/simulated-disk.ts';
 import { startReplicatedLog } from '../support/example-logs/replicated-log.ts';
 import { startLogOn } from '../support/example-logs/simulated-log.ts';
 

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Served } from '../../src/registry/index.ts';
 import { lifetimeOf } from '../../src/registry/serving/lifetime.ts';
-import { play } from './one-server.ts';
+import { play } from '../support/simulation/one-server.ts';
 
 const cause = new Error('the peer refuses');
 const handOver = () => Promise.reject(cause);

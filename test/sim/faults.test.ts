@@ -3,7 +3,15 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../src/testing/index.ts';
-import { boot, converged, minuteMs, never, sees, story, tell } from './stories.ts';
+import {
+  boot,
+  converged,
+  minuteMs,
+  never,
+  sees,
+  story,
+  tell,
+} from '../support/simulation/stories.ts';
 
 describe('a pause', () => {
   const pause = (forMs: number): Operation[] => [

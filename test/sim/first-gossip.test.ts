@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
-import { emit, settled } from './quiet-cluster.ts';
+import { emit, settled } from '../support/simulation/quiet-cluster.ts';
 
 describe('many that join one seed at once', () => {
   it.each([10, 30, 60])('see each other within half a second: %i nodes, twenty times', (nodes) => {

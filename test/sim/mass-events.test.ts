@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 
 import { createSimulation } from '../../src/testing/index.ts';
-import { Fleet, massEvents } from './mass-events.ts';
+import { Fleet, massEvents } from '../support/simulation/mass-events.ts';
 
 it.each(Object.entries(massEvents))('a fleet of forty survives the story "%s"', (_, story) => {
   const fleet = new Fleet(40, 1);

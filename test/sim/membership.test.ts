@@ -2,8 +2,16 @@
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
-import { seeds } from './to-survive.ts';
-import { boot, converged, minuteMs, never, sees, story, tell } from './stories.ts';
+import { seeds } from '../support/simulation/to-survive.ts';
+import {
+  boot,
+  converged,
+  minuteMs,
+  never,
+  sees,
+  story,
+  tell,
+} from '../support/simulation/stories.ts';
 
 describe('a cluster', () => {
   it('forms when all nodes start at once through one of them', () => {

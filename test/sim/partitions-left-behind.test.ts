@@ -4,8 +4,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 
-import { diskCluster } from './disk-cluster.ts';
-import type { DiskSetting } from './disk-cluster.ts';
+import { diskCluster } from '../support/partitions/disk-cluster.ts';
+import type { DiskSetting } from '../support/partitions/disk-cluster.ts';
 
 it('the stop that takes last copies away says so, and the status names the servers that have them', async () => {
   const setting: DiskSetting = {

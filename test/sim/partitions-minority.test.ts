@@ -4,9 +4,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/registry/index.ts';
-import { diskCluster } from './disk-cluster.ts';
-import type { DiskSetting } from './disk-cluster.ts';
-import { nodeOf } from './partitioned-cluster.ts';
+import { diskCluster } from '../support/partitions/disk-cluster.ts';
+import type { DiskSetting } from '../support/partitions/disk-cluster.ts';
+import { nodeOf } from '../support/partitions/partitioned-cluster.ts';
 
 const abc = ['a', 'b', 'c'];
 const command = 'folkmoot partitions -give-up=log';

@@ -3,8 +3,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 
-import { diskCluster } from './disk-cluster.ts';
-import type { DiskSetting } from './disk-cluster.ts';
+import { diskCluster } from '../support/partitions/disk-cluster.ts';
+import type { DiskSetting } from '../support/partitions/disk-cluster.ts';
 
 const syncMs = 2_000;
 const stepMs = 200;

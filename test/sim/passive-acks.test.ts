@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation } from '../../src/testing/index.ts';
-import { emit } from './quiet-cluster.ts';
+import { emit } from '../support/simulation/quiet-cluster.ts';
 
 const perSecond = 100;
 

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { schedules } from '../../src/testing/fast-check.ts';
 import { draw } from '../support/runner/draws.ts';
 import { seedOr } from '../support/runner/seed.ts';
-import { fails, plantedBugs } from './planted-bugs.ts';
+import { fails, plantedBugs } from '../support/simulation/planted-bugs.ts';
 
 it.each(plantedBugs)(
   'three of 100 schedules find a bug, and pass its right twin: $name',

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 
 import { readinessOf } from '../../src/index.ts';
 import type { Registry, Served } from '../../src/registry/index.ts';
-import { play } from './one-server.ts';
+import { play } from '../support/simulation/one-server.ts';
 
 describe('a search for a free port', () => {
   const idsIn = (registry: Registry) => [...registry.registrations.keys()].sort();

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
 import falseDeaths from '../../stress/false-deaths.ts';
-import { torment } from './torment.ts';
+import { torment } from '../support/simulation/torment.ts';
 
 /** Long enough for all to hold their tethers. */
 const settleMs = 10_000;

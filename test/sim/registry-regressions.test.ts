@@ -7,7 +7,7 @@
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Operation } from '../../src/testing/index.ts';
-import { seeds } from './to-survive.ts';
+import { seeds } from '../support/simulation/to-survive.ts';
 import {
   boot,
   converged,
@@ -18,7 +18,7 @@ import {
   sameServices,
   sees,
   story,
-} from './stories.ts';
+} from '../support/simulation/stories.ts';
 
 const registry = true;
 

@@ -8,7 +8,7 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../src/testing/index.ts';
 import type { Scenario, SimulationOptions } from '../../src/testing/index.ts';
-import { converged } from './stories.ts';
+import { converged } from '../support/simulation/stories.ts';
 
 const scenario: Scenario = {
   title: 'a bad quarter of an hour',

@@ -12,7 +12,7 @@ import { describe, expect, it } from 'vitest';
 import { readinessOf } from '../../src/index.ts';
 import type { FolkmootError } from '../../src/index.ts';
 import type { Registry } from '../../src/registry/index.ts';
-import { play } from './one-server.ts';
+import { play } from '../support/simulation/one-server.ts';
 
 const closed = { code: 'ERR_STATE', details: { state: 'closed' } };
 

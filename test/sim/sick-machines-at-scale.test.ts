@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { seedOr } from '../support/runner/seed.ts';
-import { tellSickStory } from '../property/cluster/sick-stories.ts';
+import { tellSickStory } from '../support/simulation/sick-stories.ts';
 
 const link = { peers: 1, direction: 'both', protocol: 'all', isAlone: false } as const;
 

@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { createRegistry, partitionStatusOf } from '../../src/registry/index.ts';
 import type { Registry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { SimulatedDisk } from '../property/registry/simulated-disk.ts';
+import { SimulatedDisk } from '../support/example-logs/simulated-disk.ts';
 import { startLogOn } from '../support/example-logs/simulated-log.ts';
 
 interface Fixture {

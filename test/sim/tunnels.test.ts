@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
 import type { ServerNodeOptions, TestClusterOptions } from '../../src/testing/index.ts';
-import { tunnel } from '../property/cluster/networks.ts';
+import { tunnel } from '../support/simulation/networks.ts';
 
 type Options = Partial<Omit<TestClusterOptions, 'node'>> & { readonly node: ServerNodeOptions };
 

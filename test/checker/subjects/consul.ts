@@ -1,8 +1,8 @@
 /** Consul under the checker: a server with a disk, and a token with no more rights than the manual asks for. */
 
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 
-import { pause } from '../../../bench/harness/pause.ts';
 import { consulPeer, ConsulServer, consulToken } from '../../support/servers/consul-server.ts';
 import { consulWorld } from '../../support/servers/server-worlds.ts';
 import type { ServerWorld } from '../../support/servers/server-worlds.ts';

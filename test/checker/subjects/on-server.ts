@@ -3,11 +3,11 @@
 import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 import type { Registry } from 'folkmoot/registry';
 
-import { pause } from '../../../bench/harness/pause.ts';
 import type { Child } from '../../support/processes/child.ts';
 import { everySecond, startHttpGate } from '../../support/network/http-gate.ts';
 import { startMuteServer } from '../../support/network/mute-server.ts';

@@ -5,7 +5,7 @@ import { codec } from '../../../src/wire/codec.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { openPacket } from '../../../src/wire/packet.ts';
 import { StreamReader } from '../../../src/wire/stream.ts';
-import { addressOf, alive, Harness } from '../../unit/core/harness.ts';
+import { addressOf, alive, Harness } from '../../support/engine/harness.ts';
 import { protocolWords } from '../dictionary.ts';
 import { demand } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';

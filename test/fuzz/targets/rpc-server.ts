@@ -1,7 +1,7 @@
 /** What RPC clients send: values cut out of the stream, headers and bodies of all commands, event filters. */
 
-import { ScriptedBackend, namedMember } from '../../unit/ports/rpc/scripted-backend.ts';
-import { Conversation } from '../../unit/ports/rpc/conversation.ts';
+import { ScriptedBackend, namedMember } from '../../support/fakes/scripted-backend.ts';
+import { Conversation } from '../../support/wire/rpc-conversation.ts';
 import { commands } from '../../../src/ports/rpc/protocol.ts';
 import { words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';

@@ -12,7 +12,7 @@ import { expect, it } from 'vitest';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { makeSmallDisk } from '../node/snapshot-place.ts';
+import { makeSmallDisk } from '../../support/snapshot/snapshot-place.ts';
 
 const run = promisify(execFile);
 const isRoot = process.getuid?.() === 0;

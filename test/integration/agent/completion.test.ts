@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { runProgram } from '../../../src/agent/program.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
-import { noHost } from '../../unit/agent/commands/cli.ts';
+import { noHost } from '../../support/commands/cli.ts';
 
 const run = promisify(execFile);
 const shells = ['bash', 'zsh', 'fish'] as const;

@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { userEventOf } from '../../unit/agent/handlers/events.ts';
+import { userEventOf } from '../../support/agents/handler-events.ts';
 import { stage } from './handler-stage.ts';
 
 describe('concurrent scripts', () => {

@@ -9,7 +9,7 @@ import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
 import { hasExited } from '../../support/machine/processes.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { userEventOf } from '../../unit/agent/handlers/events.ts';
+import { userEventOf } from '../../support/agents/handler-events.ts';
 import { expectLogged, stage } from './handler-stage.ts';
 
 it('a script can open its standard streams by their paths', async () => {

@@ -8,7 +8,7 @@ import { openEventHandlers } from '../../../src/agent/handlers/event-handlers.ts
 import type { HandlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
-import { KeptLog } from '../../unit/agent/handlers/events.ts';
+import { KeptLog } from '../../support/agents/handler-events.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 /** Handlers, what they log and count, and a directory in which their scripts write. */

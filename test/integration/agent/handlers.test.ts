@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 
 import { hasExited } from '../../support/machine/processes.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
+import { memberOf, queryOf, userEventOf } from '../../support/agents/handler-events.ts';
 import { expectLogged, stage } from './handler-stage.ts';
 import type { Stage } from './handler-stage.ts';
 

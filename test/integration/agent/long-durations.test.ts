@@ -10,8 +10,8 @@ import { expect, it, vi } from 'vitest';
 
 import { timerMsMax } from '../../../src/utils/timer.ts';
 import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
-import { listening } from '../checks/listening.ts';
-import { embed } from '../node/embedded.ts';
+import { listening } from '../../support/network/listening.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 const dayMs = 86_400_000;
 

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 import { openMetrics } from '../../../src/agent/metrics/open-metrics.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { KeptLog } from '../../unit/agent/handlers/events.ts';
+import { KeptLog } from '../../support/agents/handler-events.ts';
 
 const none = { statsiteAddr: undefined, statsdAddr: undefined, hostName: 'web1', now: Date.now };
 

@@ -12,7 +12,7 @@ import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/fo
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { makeSmallDisk } from '../node/snapshot-place.ts';
+import { makeSmallDisk } from '../../support/snapshot/snapshot-place.ts';
 
 const isRoot = process.getuid?.() === 0;
 const diskBytes = 16 * 4_096;

@@ -30,7 +30,7 @@ import { freePort } from '../../support/machine/ports.ts';
 import { RunningSubcommand } from '../../support/commands/running-subcommand.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { listening } from '../checks/listening.ts';
+import { listening } from '../../support/network/listening.ts';
 import { fakeSyslog } from './fake-syslog.ts';
 
 /** What has left the process, by the name of its way out. */

@@ -15,7 +15,7 @@ import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgentOptions } from '../../support/agents/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at } from '../node/embedded.ts';
+import { at } from '../../support/nodes/embedded.ts';
 
 const newKey = (): string => randomBytes(32).toString('base64');
 

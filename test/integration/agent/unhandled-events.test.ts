@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { createNode, formatAddress } from '../../../src/index.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { makePlace } from '../node/snapshot-place.ts';
+import { makePlace } from '../../support/snapshot/snapshot-place.ts';
 
 it.concurrent.each([
   ['a leave', 'SIGINT', false],

@@ -8,7 +8,7 @@ import { CredentialSource } from '../../../src/backends/settings/credentials.ts'
 import { HttpServers } from '../../../src/backends/transport/http-servers.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { certificates } from '../../support/tls/certificates.ts';
-import { listening } from '../checks/listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 const { signal } = new AbortController();
 

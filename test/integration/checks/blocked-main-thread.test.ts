@@ -7,7 +7,7 @@ import { MainBeat } from '../../../src/checks/main-beat.ts';
 import type { CheckRun } from '../../../src/checks/registrar-protocol.ts';
 import type { CheckStatus } from '../../../src/model/services/service.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { blockFor } from '../support/busy.ts';
+import { blockFor } from '../../support/faults/busy.ts';
 
 interface Said {
   readonly name: string;

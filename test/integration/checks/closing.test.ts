@@ -16,7 +16,7 @@ import { Closer, lingerMsMax } from '../../../src/checks/closer.ts';
 import { runProbe } from '../../../src/checks/probe.ts';
 import type { FreeProbe } from '../../../src/checks/probe.ts';
 import { certificates } from '../../support/tls/certificates.ts';
-import { listening } from './listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 const { signal } = new AbortController();
 const { server: pair, ca } = certificates;

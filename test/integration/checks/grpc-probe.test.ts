@@ -9,7 +9,7 @@ import type { CheckTls } from '../../../src/checks/check-spec.ts';
 import { runGrpcProbe } from '../../../src/checks/grpc-probe.ts';
 import { certificates } from '../../support/tls/certificates.ts';
 import { freePort } from '../../support/machine/ports.ts';
-import { listening } from './listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 const signal = new AbortController().signal;
 

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { runHttpProbe } from '../../../src/checks/http-probe.ts';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
 import { limits } from '../../../src/wire/limits.ts';
-import { listening } from './listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 const { signal } = new AbortController();
 

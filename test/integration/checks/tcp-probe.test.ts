@@ -5,7 +5,7 @@ import { runTcpProbe } from '../../../src/checks/tcp-probe.ts';
 import { certificates } from '../../support/tls/certificates.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { listening } from './listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 const signal = new AbortController().signal;
 const at = (port: number) => ({ kind: 'tcp', host: '127.0.0.1', port }) as const;

@@ -12,7 +12,7 @@ import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { expect, it } from 'vitest';
 
-import { embed } from '../node/embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 const origin = 'http://web.service.folkmoot';
 

@@ -19,7 +19,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const url = 'http://log.service.folkmoot/';
 

@@ -20,7 +20,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const ip = '127.0.0.1';
 const toBytes = (words: string): Buffer => Buffer.from(words);

@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { listening } from '../checks/listening.ts';
-import { embed } from '../node/embedded.ts';
+import { listening } from '../../support/network/listening.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 const crew = new Crew();
 let api = '';

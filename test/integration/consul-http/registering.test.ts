@@ -12,7 +12,7 @@ import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { certificates } from '../../support/tls/certificates.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { listening } from '../checks/listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 interface Check {
   readonly CheckID: string;

@@ -9,7 +9,7 @@ import { metricsText } from 'folkmoot/metrics';
 import { beforeAll, describe, expect, it } from 'vitest';
 
 import { valuesIn } from '../../support/results/metric-lines.ts';
-import { at as addressOf, embed } from '../node/embedded.ts';
+import { at as addressOf, embed } from '../../support/nodes/embedded.ts';
 import { falseAlertsIn } from './day.ts';
 import { asked, judge, packaging, promtool, rules } from './judge.ts';
 import { prolonged, scrapeMs, seriesOf, startRecorder } from './recording.ts';

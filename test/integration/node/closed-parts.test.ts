@@ -32,6 +32,6 @@ it('reaped members do not make the heap grow', { timeout: 300_000 }, async () =>
   const period = (first: number, length: number) => Array.from({ length }, (_, day) => first + day);
   const days = [...period(4, 9), ...period(20, 80)];
   const fleet = JSON.stringify({ podsPerDay: 2_000, days, journalEntriesMax: 100 });
-  const heapsMb = (await outputOf('../../../bench/swarm/churn-process.mjs', fleet)) as number[];
+  const heapsMb = (await outputOf('../../support/nodes/churn-process.mjs', fleet)) as number[];
   expect(Math.min(...heapsMb.slice(9)) - Math.min(...heapsMb.slice(0, 9))).toBeLessThan(2);
 });

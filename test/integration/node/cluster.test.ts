@@ -9,7 +9,15 @@ import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
 import { Crew } from '../../support/processes/crew.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, heard, observers, quick, runtimes, viewOf } from './embedded.ts';
+import {
+  at,
+  embed,
+  heard,
+  observers,
+  quick,
+  runtimes,
+  viewOf,
+} from '../../support/nodes/embedded.ts';
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('a new node lists itself as its first member', async () => {

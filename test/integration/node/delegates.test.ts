@@ -7,8 +7,8 @@ import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/processes/crew.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { blockFor } from '../support/busy.ts';
-import { at, embed, observers, runtimes } from './embedded.ts';
+import { blockFor } from '../../support/faults/busy.ts';
+import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts';
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('a merge delegate vetoes a join, with its reason', async () => {

@@ -5,7 +5,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { isObservable } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { embed } from './embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 /** The values that each stream of an object emits before it completes at once. */
 function lateValues(owner: object): Record<string, unknown[] | 'open'> {

@@ -7,8 +7,8 @@ import type { ReceivedEvent } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 class EventRecorder extends RuntimeRecorder {

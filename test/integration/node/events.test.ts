@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/processes/crew.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, observers, runtimes } from './embedded.ts';
+import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts';
 
 const deploy = defineEvent('deploy', {
   decode: (payload) => {

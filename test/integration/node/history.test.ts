@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, quick } from './embedded.ts';
+import { at, embed, quick } from '../../support/nodes/embedded.ts';
 
 /** Nodes on a network in memory, each with an address of its own. */
 class Nodes implements AsyncDisposable {

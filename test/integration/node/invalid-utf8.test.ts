@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, runtimes } from './embedded.ts';
+import { at, embed, runtimes } from '../../support/nodes/embedded.ts';
 
 it.each(runtimes)('the %s runtime keeps the bytes of names and tags', async (runtime) => {
   const latin1 = 'caf\udce9';

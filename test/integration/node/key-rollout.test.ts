@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from './embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const secrets = { encryptKey: new Uint8Array(32).fill(9), label: 'shop' };
 const staged = (verify: object): NodeOptions => ({

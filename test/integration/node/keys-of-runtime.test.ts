@@ -12,8 +12,8 @@ import { fingerprintOf } from '../../../src/workers/storage/keyring-access.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 const [first, second] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];

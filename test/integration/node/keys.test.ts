@@ -15,7 +15,7 @@ import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { startTraffic } from '../../support/load/traffic.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, observers } from './embedded.ts';
+import { at, embed, observers } from '../../support/nodes/embedded.ts';
 
 const oldKey = Buffer.alloc(32, 1).toString('base64');
 const newKey = Buffer.alloc(16, 2).toString('base64');

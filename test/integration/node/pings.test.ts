@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, runtimes } from './embedded.ts';
+import { at, embed, runtimes } from '../../support/nodes/embedded.ts';
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it.each([{}, { encryptKey: Buffer.alloc(32, 1), label: 'blue' }])(

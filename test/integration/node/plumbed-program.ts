@@ -8,7 +8,7 @@ import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../../src/checks/registrar-protocol.ts';
 import { OrderedChild } from '../../support/processes/ordered-child.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { quick } from './embedded.ts';
+import { quick } from '../../support/nodes/embedded.ts';
 
 /** What the program was told, as it wrote it down. */
 export interface ToldDelta {

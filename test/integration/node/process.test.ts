@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { runtimes } from './embedded.ts';
+import { runtimes } from '../../support/nodes/embedded.ts';
 
 describe.each(runtimes)('a program with the %s runtime', (runtime) => {
   it('ends by itself once its node is disposed of', async () => {

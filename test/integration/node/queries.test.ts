@@ -11,8 +11,8 @@ import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/processes/crew.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { blockFor } from '../support/busy.ts';
-import { at, embed, observers, quick, runtimes } from './embedded.ts';
+import { blockFor } from '../../support/faults/busy.ts';
+import { at, embed, observers, quick, runtimes } from '../../support/nodes/embedded.ts';
 
 const sum = defineQuery('sum', {
   request: { decode: (payload) => JSON.parse(Buffer.from(payload).toString()) as number[] },

@@ -12,9 +12,9 @@ import { startInline } from '../../../src/workers/inline-host.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from '../../../src/workers/runtime.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { builtWorkerHost } from '../support/built.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
-import { at, embed, runtimes } from './embedded.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
+import { at, embed, runtimes } from '../../support/nodes/embedded.ts';
 
 async function codeOf(promise: Promise<unknown>): Promise<unknown> {
   try {

@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/processes/child.ts';
 import { keptWarnings } from '../../support/results/kept-log.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, quick } from './embedded.ts';
+import { at, embed, quick } from '../../support/nodes/embedded.ts';
 
 describe.concurrent('a command', () => {
   it('that cannot start for lack of descriptors is run again later', async () => {

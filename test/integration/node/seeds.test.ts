@@ -15,7 +15,7 @@ import { freePort } from '../../support/machine/ports.ts';
 import { hasExited } from '../../support/machine/processes.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from './embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('seeds-program.mjs', import.meta.url));
 

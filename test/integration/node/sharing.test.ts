@@ -18,8 +18,8 @@ import { Crew } from '../../support/processes/crew.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, heard } from './embedded.ts';
-import { listening } from './snapshot-place.ts';
+import { at, embed, heard } from '../../support/nodes/embedded.ts';
+import { listening } from '../../support/snapshot/snapshot-place.ts';
 
 const program = fileURLToPath(new URL('sharing-program.mjs', import.meta.url));
 

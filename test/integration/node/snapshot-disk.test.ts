@@ -9,9 +9,9 @@ import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/machine/ports.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, observers, runtimes } from './embedded.ts';
-import { listening, makePlace, makeSmallDisk } from './snapshot-place.ts';
-import type { Place } from './snapshot-place.ts';
+import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts';
+import { listening, makePlace, makeSmallDisk } from '../../support/snapshot/snapshot-place.ts';
+import type { Place } from '../../support/snapshot/snapshot-place.ts';
 
 const isRoot = process.getuid?.() === 0;
 

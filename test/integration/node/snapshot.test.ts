@@ -7,8 +7,14 @@ import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/machine/ports.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, observers, runtimes, viewOf } from './embedded.ts';
-import { Program, heardBy, listening, makePlace, untilFileSays } from './snapshot-place.ts';
+import { at, embed, observers, runtimes, viewOf } from '../../support/nodes/embedded.ts';
+import {
+  Program,
+  heardBy,
+  listening,
+  makePlace,
+  untilFileSays,
+} from '../../support/snapshot/snapshot-place.ts';
 
 describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => {
   it('a node that failed and was forced out rejoins by itself, and gets no old events', async () => {

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/processes/child.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from './embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const script = fileURLToPath(new URL('../../../scripts/start.mjs', import.meta.url));
 

@@ -11,7 +11,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
 import { freePort } from '../../support/machine/ports.ts';
-import { listening } from '../checks/listening.ts';
+import { listening } from '../../support/network/listening.ts';
 
 class Reader extends MetricReader {
   protected override onForceFlush = (): Promise<void> => Promise.resolve();

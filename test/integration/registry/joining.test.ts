@@ -11,7 +11,7 @@ import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 async function member(crew: Crew, name: string, options: Parameters<typeof embed>[1] = {}) {
   const node = await embed(name, options);

@@ -3,7 +3,7 @@
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 it('a member is silent only while it counts as alive and does not answer', async () => {
   // Without tethers and with rare probes, nothing else notices that the member has stopped.

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { Crew } from '../../support/processes/crew.ts';
 import { UdpPinger } from '../../support/network/udp-pinger.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { embed } from '../node/embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 import { crowdedAgent, handshake, mebibyte, monitor, rounds, startSocket } from './crowd.ts';
 
 it('a node answers probes and keeps its memory bounded under many RPC clients', async () => {

@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/machine/ports.ts';
 import { TcpGate } from '../../support/network/tcp-gate.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const ip = '127.0.0.1';
 const authKey = 'secret';

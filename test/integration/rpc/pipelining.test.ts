@@ -8,7 +8,7 @@ import { encodeHeader, encodeValues, valueOf } from '../../../src/ports/rpc/mess
 import { commands, extensionBody, requestHeader } from '../../../src/ports/rpc/protocol.ts';
 import { RpcServer } from '../../../src/ports/rpc/server/rpc-server.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { ScriptedBackend } from '../../unit/ports/rpc/scripted-backend.ts';
+import { ScriptedBackend } from '../../support/fakes/scripted-backend.ts';
 
 const header = (Command: string, Seq = 1) => valueOf(requestHeader, { Command, Seq });
 const handshake = [header('handshake'), valueOf(commands.handshake.request, { Version: 1 })];

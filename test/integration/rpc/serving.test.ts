@@ -13,7 +13,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/processes/crew.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const loopback = { ip: '127.0.0.1', port: 0 };
 const key = 'A3eSqH/PmQTjS8mmep8IJ3bFQZxsiW12+kxDMfNIl6U=';

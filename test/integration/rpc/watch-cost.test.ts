@@ -7,7 +7,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 
 import { formatAddress } from '../../../src/model/addresses/address.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { embed } from '../node/embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

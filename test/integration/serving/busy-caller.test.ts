@@ -14,7 +14,7 @@ import { expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
 import { hasExited } from '../../support/machine/processes.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));
 const origin = 'http://web.service.folkmoot';

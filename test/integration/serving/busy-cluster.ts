@@ -8,7 +8,7 @@ import { Agent, request } from 'undici';
 
 import { Child } from '../../support/processes/child.ts';
 import { Crew } from '../../support/processes/crew.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('busy-program.mjs', import.meta.url));
 

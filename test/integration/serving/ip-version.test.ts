@@ -15,7 +15,7 @@ import { describe, expect, it } from 'vitest';
 
 import { hasIpv6 } from '../../support/machine/host.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { embed } from '../node/embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 import { ask, portOf } from './member.ts';
 
 function warningLog() {

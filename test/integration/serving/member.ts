@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 
 import { createRegistry } from 'folkmoot/registry';
 
-import { embed } from '../node/embedded.ts';
+import { embed } from '../../support/nodes/embedded.ts';
 
 export const ip = '127.0.0.1';
 

@@ -13,7 +13,7 @@ import { freePort } from '../../support/machine/ports.ts';
 import { SteadyRequests } from '../../support/load/steady-requests.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed, heard } from '../node/embedded.ts';
+import { at, embed, heard } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));
 const folder = folderUntil(afterAll);

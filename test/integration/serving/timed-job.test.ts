@@ -17,7 +17,7 @@ import { Child } from '../../support/processes/child.ts';
 import { Crew } from '../../support/processes/crew.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('timed-job-program.mjs', import.meta.url));
 const doneFile = join(folderUntil(afterAll), 'done');

@@ -13,7 +13,7 @@ import type { Address } from '../../../src/model/addresses/address.ts';
 import { Alarm } from '../../../src/workers/alarm.ts';
 import { UdpTcpTransport } from '../../../src/workers/network/udp-tcp-transport.ts';
 import { answeringPeer } from '../support/answering-peer.ts';
-import { blockFor } from '../support/busy.ts';
+import { blockFor } from '../../support/faults/busy.ts';
 
 const trials = 15;
 const timeoutMs = 60;

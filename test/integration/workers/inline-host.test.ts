@@ -9,8 +9,8 @@ import { codec } from '../../../src/wire/codec.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
 import { memoryNetwork } from '../../support/fakes/memory-transport.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 const question: Output = {

@@ -11,7 +11,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { modulesUrl } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
 
 const { engine, ...rest } = runtimeOptions({ name: 'a' });
 const options = JSON.stringify({ ...rest, engine: { ...engine, tags: undefined } });

@@ -9,10 +9,10 @@ import type { CheckRun, CheckRunResult } from '../../../src/checks/registrar-pro
 import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.ts';
 import { decodeServiceRecord } from '../../../src/wire/service-record.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
-import { blockFor } from '../support/busy.ts';
+import { blockFor } from '../../support/faults/busy.ts';
 import { builtWorkerHost } from '../support/built.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
 

@@ -4,9 +4,9 @@ import { afterEach, describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from '../../../src/workers/runtime.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import type { TestRuntimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import type { TestRuntimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 export interface RuntimeSubject {

@@ -9,8 +9,8 @@ import { expect, it } from 'vitest';
 
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { builtWorkerHost } from '../support/built.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 
 const entry = new URL('../support/stuck-thread.mjs', import.meta.url);
 

@@ -7,12 +7,12 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import type { WorkerOptions } from '../../../src/workers/worker-host.ts';
-import { blockFor } from '../support/busy.ts';
+import { blockFor } from '../../support/faults/busy.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { faultyThread } from '../support/bundled-thread.ts';
-import { runtimeOptions } from '../support/runtime-options.ts';
-import type { TestRuntimeOptions } from '../support/runtime-options.ts';
-import { RuntimeRecorder } from '../support/runtime-recorder.ts';
+import { runtimeOptions } from '../../support/nodes/runtime-options.ts';
+import type { TestRuntimeOptions } from '../../support/nodes/runtime-options.ts';
+import { RuntimeRecorder } from '../../support/nodes/runtime-recorder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 const quickRestarts = { backoffMsMin: 1, backoffMsMax: 20 };

@@ -14,8 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { errorCode } from '../../../src/utils/error-message.ts';
-import { makeSmallDisk } from '../../integration/node/snapshot-place.ts';
-import type { Place } from '../../integration/node/snapshot-place.ts';
+import { makeSmallDisk } from '../../support/snapshot/snapshot-place.ts';
+import type { Place } from '../../support/snapshot/snapshot-place.ts';
 
 const diskBytes = 32 * 2 ** 20;
 

@@ -5,7 +5,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 
 import type { PartitionStatus } from 'folkmoot/registry';
 
-import type { DiskFault, LogStory } from '../../property/registry/log-faults.ts';
+import type { DiskFault, LogStory } from '../../support/example-logs/log-faults.ts';
 import { createNetwork } from '../../support/machine/namespaces.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { Ledger } from './ledger.ts';

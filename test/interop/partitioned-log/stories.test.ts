@@ -4,9 +4,9 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { logStoriesWithEveryFault } from '../../property/registry/log-faults.ts';
+import { logStoriesWithEveryFault } from '../../support/example-logs/log-faults.ts';
 import { draw } from '../../support/runner/draws.ts';
-import type { LogStory } from '../../property/registry/log-faults.ts';
+import type { LogStory } from '../../support/example-logs/log-faults.ts';
 import { etcdPeer } from '../../support/servers/etcd-server.ts';
 import { hasNamespaces } from '../../support/machine/peers.ts';
 import { seedOr } from '../../support/runner/seed.ts';

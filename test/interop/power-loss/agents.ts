@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../../src/ports/rpc/index.ts';
-import { Dice } from '../../../stress/support/random.ts';
+import { Dice } from '../../support/runner/dice.ts';
 import type { Crew } from '../../support/processes/crew.ts';
 import { launchFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-import { Dice } from '../../../stress/support/random.ts';
+import { Dice } from '../../support/runner/dice.ts';
 import { Child } from '../../support/processes/child.ts';
 import type { Crew } from '../../support/processes/crew.ts';
 import { freePort } from '../../support/machine/ports.ts';

@@ -11,7 +11,7 @@ import type { CheckStatus, ServiceMode } from '../../../src/model/services/servi
 import { CallQueue } from '../../../src/registry/own-services/call-queue.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { settled } from '../../support/fakes/manual-clock.ts';
-import { put, refused, registration, Stage, tcp } from '../../unit/checks/stage.ts';
+import { put, refused, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const ids = ['api-1', 'api-2'] as const;
 const id = fc.constantFrom(...ids);

@@ -12,7 +12,7 @@ import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/ind
 import { registryDispatcher } from '../../../src/clients/undici/index.ts';
 import type { ClientOptions } from '../../../src/clients/undici/index.ts';
 import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
-import { testCertificate as ca } from '../../unit/clients/certificate.ts';
+import { testCertificate as ca } from '../../support/clients/certificate.ts';
 
 export const host = 'log.service.folkmoot';
 

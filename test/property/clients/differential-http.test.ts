@@ -16,7 +16,7 @@ import { expect, it } from 'vitest';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { testCertificate as ca } from '../../unit/clients/certificate.ts';
+import { testCertificate as ca } from '../../support/clients/certificate.ts';
 import { codeOf, host } from './callers.ts';
 import { behaviourNames, scriptedServer } from './scripted-server.ts';
 

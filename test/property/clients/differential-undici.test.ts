@@ -12,7 +12,7 @@ import { expect, it } from 'vitest';
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { testCertificate as ca } from '../../unit/clients/certificate.ts';
+import { testCertificate as ca } from '../../support/clients/certificate.ts';
 import { bodyFormNames, bodyForms, codeOf, host } from './callers.ts';
 import { behaviourNames, scriptedServer } from './scripted-server.ts';
 

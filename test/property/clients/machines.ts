@@ -13,7 +13,7 @@ import type { MockInstance } from 'vitest';
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fakes/fake-registry.ts';
-import { testCertificate, testKey } from '../../unit/clients/certificate.ts';
+import { testCertificate, testKey } from '../../support/clients/certificate.ts';
 
 const now = performance.now.bind(performance);
 

@@ -9,8 +9,8 @@ import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import { registryDispatcher } from '../../../src/clients/undici/index.ts';
 import { createRegistry } from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
-import { lay } from '../cluster/networks.ts';
-import type { Network } from '../cluster/networks.ts';
+import { lay } from '../../support/simulation/networks.ts';
+import type { Network } from '../../support/simulation/networks.ts';
 import { codeOf } from './callers.ts';
 import type { Setting } from './callers.ts';
 

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
-import { lan, networks } from '../cluster/networks.ts';
+import { lan, networks } from '../../support/simulation/networks.ts';
 import { libraries } from './callers.ts';
 import { startFleet } from './networked-fleet.ts';
 import type { Scene } from './networked-fleet.ts';

@@ -5,7 +5,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { errorsOf, percent, play, shareOf } from '../../unit/clients/fleet.ts';
+import { errorsOf, percent, play, shareOf } from '../../support/clients/fleet.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 const strategies = [

@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 
 import { FakeRegistry } from '../../support/fakes/fake-registry.ts';
-import { testCertificate, testKey } from '../../unit/clients/certificate.ts';
-import { served } from '../../unit/clients/servers.ts';
+import { testCertificate, testKey } from '../../support/clients/certificate.ts';
+import { served } from '../../support/clients/servers.ts';
 import { host } from './callers.ts';
 
 const ok = 'HTTP/1.1 200 Fine\r\n';

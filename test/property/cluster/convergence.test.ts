@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { lay, networks } from './networks.ts';
+import { lay, networks } from '../../support/simulation/networks.ts';
 import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 

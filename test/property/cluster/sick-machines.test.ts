@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { sickStories, tellSickStory } from './sick-stories.ts';
+import { sickStories, tellSickStory } from '../../support/simulation/sick-stories.ts';
 
 it.each([
   { profile: 'lan', numRuns: 30 },

@@ -9,7 +9,7 @@ import type { Member } from '../../../src/model/members/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 /** What was known before a gap, and what is true after it. */
 const gaps = fc.tuple(histories, histories).map(([before, missed]) => {

@@ -8,7 +8,7 @@ import { evolve } from '../../../src/model/members/evolve.ts';
 import type { Members } from '../../../src/model/members/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 20 });
 

@@ -9,7 +9,7 @@ import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });
 

@@ -10,9 +10,9 @@ import { isReachable } from '../../../src/machines/member-product.ts';
 import type { Member } from '../../../src/model/members/member.ts';
 import { lifecycleStateOf } from '../../../src/model/members/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { FakeNode } from '../../unit/registry/fake-node.ts';
+import { FakeNode } from '../../support/fakes/fake-node.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 const name = 'a';
 

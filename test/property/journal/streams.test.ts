@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 describe('the streams of members', () => {
   it('give a subscriber the current status of every member', async () => {

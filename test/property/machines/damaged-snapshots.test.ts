@@ -8,7 +8,7 @@ import type { AnyActorLogic, AnyEventObject } from 'xstate';
 import { followMember, followMembers } from '../../../src/machines/index.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { arrival, fact } from '../../unit/journal/facts.ts';
+import { arrival, fact } from '../../support/engine/facts.ts';
 
 type Json = Record<string, unknown>;
 

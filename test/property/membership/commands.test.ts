@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { metaBytesMax } from '../../../src/model/messages/message-bounds.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { tagsOf } from '../../unit/core/scene-messages.ts';
-import { Scene, outcomeOf } from '../../unit/core/scene.ts';
+import { tagsOf } from '../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../support/engine/scene.ts';
 
 it('a node takes and announces new tags if they fit, and otherwise keeps the old ones', async () => {
   const longest = metaBytesMax - (codec.encodeTags(tagsOf('x'.repeat(300))).length - 300);

@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, tagsOf } from '../../unit/core/scene-messages.ts';
-import { Scene } from '../../unit/core/scene.ts';
+import { addressOf, alive, tagsOf } from '../../support/engine/scene-messages.ts';
+import { Scene } from '../../support/engine/scene.ts';
 
 const timeoutMs = 300;
 

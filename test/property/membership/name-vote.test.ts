@@ -7,8 +7,8 @@ import type { Address } from '../../../src/model/addresses/address.ts';
 import { ownVersions } from '../../../src/model/members/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';
-import { Scene } from '../../unit/core/scene.ts';
+import { addressOf, alive, crowd } from '../../support/engine/scene-messages.ts';
+import { Scene } from '../../support/engine/scene.ts';
 
 const [own, rival] = [addressOf('a'), addressOf('r')];
 

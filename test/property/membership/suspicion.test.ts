@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { alive, crowd } from '../../unit/core/scene-messages.ts';
-import { Scene } from '../../unit/core/scene.ts';
+import { alive, crowd } from '../../support/engine/scene-messages.ts';
+import { Scene } from '../../support/engine/scene.ts';
 
 /** The timeouts of the profile `lan` in a cluster of 4 to 10, by the number of accusers. */
 const timeoutsMs = [24_000, 11_381, 4_000];

@@ -7,8 +7,8 @@ import type { Command } from '../../../src/core/input.ts';
 import type { QueryFilter } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { alive, tagsOf } from '../../unit/core/scene-messages.ts';
-import { Scene } from '../../unit/core/scene.ts';
+import { alive, tagsOf } from '../../support/engine/scene-messages.ts';
+import { Scene } from '../../support/engine/scene.ts';
 
 type Asking = Extract<Command, { kind: 'query' }>;
 

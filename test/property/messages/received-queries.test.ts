@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, crowd, queryOf, tagsOf } from '../../unit/core/scene-messages.ts';
-import { Scene, outcomeOf } from '../../unit/core/scene.ts';
+import { addressOf, alive, crowd, queryOf, tagsOf } from '../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../support/engine/scene.ts';
 
 const answer = codec.encodeText('0.5');
 const respond = (scene: Scene, query: number): string | undefined =>

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Harness } from '../../unit/core/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import type { End, Lives } from './lives.ts';

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Harness, alive } from '../../unit/core/harness.ts';
+import { Harness, alive } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import { lamportJumpMax } from '../../../src/model/members/lamport.ts';
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../../unit/core/harness.ts';
-import { heard } from '../../unit/core/query-messages.ts';
+import { Harness, addressOf } from '../../support/engine/harness.ts';
+import { heard } from '../../support/engine/query-messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 const clocks = ['memberTime', 'eventTime', 'queryTime'] as const;

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { getInitialSnapshot, transition } from 'xstate';
 import { memberMachine } from '../../../src/machines/index.ts';
-import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
+import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { merge } from './merging.ts';
 

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../../unit/core/harness.ts';
+import { Harness, addressOf } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import { merge } from './merging.ts';

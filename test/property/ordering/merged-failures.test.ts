@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Harness, addressOf } from '../../unit/core/harness.ts';
+import { Harness, addressOf } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import type { Lives } from './lives.ts';

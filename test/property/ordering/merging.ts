@@ -2,8 +2,8 @@
 
 import type { Output } from '../../../src/core/output.ts';
 import type { PushPull } from '../../../src/model/messages/message.ts';
-import { addressOf } from '../../unit/core/harness.ts';
-import type { Harness } from '../../unit/core/harness.ts';
+import { addressOf } from '../../support/engine/harness.ts';
+import type { Harness } from '../../support/engine/harness.ts';
 
 const from = addressOf('z');
 const question: PushPull = {

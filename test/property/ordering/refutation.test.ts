@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
 import type { Member } from '../../../src/model/members/member.ts';
-import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
+import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 import type { Pair } from './claims.ts';

@@ -8,8 +8,8 @@ import type { Fact } from '../../../src/model/members/fact.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation } from '../../../src/testing/scenarios/operation.ts';
-import { recordedCluster } from '../../unit/recorder/recorded-cluster.ts';
-import type { RecordedCluster } from '../../unit/recorder/recorded-cluster.ts';
+import { recordedCluster } from '../../support/simulation/recorded-cluster.ts';
+import type { RecordedCluster } from '../../support/simulation/recorded-cluster.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];

@@ -1,7 +1,7 @@
 /** The clients of the simulated log: they write and read, and note the first promise that the log breaks. */
 
 import type { Partitions } from '../../../src/registry/index.ts';
-import type { SimulatedDisk } from './simulated-disk.ts';
+import type { SimulatedDisk } from '../../support/example-logs/simulated-disk.ts';
 
 const url = (key: string): string => `http://localhost/records?key=${key}`;
 const answerMsMax = 2_000;

@@ -14,8 +14,8 @@ import { createRegistry, dualRegistry } from '../../../src/registry/index.ts';
 import type { Registration, Registry } from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { FakeServer } from '../../unit/backends/fake-backend.ts';
-import { openOn } from '../../unit/backends/mirror/side-by-side.ts';
+import { FakeServer } from '../../support/fakes/fake-backend.ts';
+import { openOn } from '../../support/fakes/side-by-side.ts';
 
 // A backend loads this module at its first registration. Virtual time would not wait for that.
 await import('../../../src/checks/registrar.ts');

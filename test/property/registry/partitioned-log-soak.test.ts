@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { logStories } from './log-faults.ts';
+import { logStories } from '../../support/example-logs/log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly three servers', () => {

@@ -8,8 +8,8 @@ import {
   unknownRow,
 } from '../../../src/registry/partitions/agreement.ts';
 import type { Row } from '../../../src/registry/partitions/agreement.ts';
-import { DiskFleet, isInMaintenance } from './disk-fleet.ts';
-import type { Disk, FleetOptions } from './disk-fleet.ts';
+import { DiskFleet, isInMaintenance } from '../../support/partitions/disk-fleet.ts';
+import type { Disk, FleetOptions } from '../../support/partitions/disk-fleet.ts';
 
 export const actions = [
   'crash',

@@ -10,11 +10,11 @@ import { commands, requestHeader, responseHeader } from '../../../src/ports/rpc/
 import type { CommandName } from '../../../src/ports/rpc/protocol.ts';
 import type { ValueShape } from '../../../src/wire/shape.ts';
 import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
-import { Conversation } from '../../unit/ports/rpc/conversation.ts';
-import { ScriptedBackend, namedMember } from '../../unit/ports/rpc/scripted-backend.ts';
-import { fromHex, loadVectors, outcome, toHex } from '../../unit/wire/vectors.ts';
-import { bytesFrom, readAgent, readClient } from '../../unit/ports/rpc/transcript.ts';
-import type { Mishap, Transcript } from '../../unit/ports/rpc/transcript.ts';
+import { Conversation } from '../../support/wire/rpc-conversation.ts';
+import { ScriptedBackend, namedMember } from '../../support/fakes/scripted-backend.ts';
+import { fromHex, loadVectors, outcome, toHex } from '../../support/wire/vectors.ts';
+import { bytesFrom, readAgent, readClient } from '../../support/wire/rpc-transcript.ts';
+import type { Mishap, Transcript } from '../../support/wire/rpc-transcript.ts';
 import { cases } from '../../support/runner/cases.ts';
 
 /** What recorded clients said, for the well-formed part of what comes. */

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
-import type { PlainState } from '../../unit/snapshot/world.ts';
+import type { PlainState } from '../../support/snapshot/snapshot-fixture.ts';
 
 /** Names that look like lines, have blanks anywhere, or are no UTF-8; all of them can be written. */
 const oddNames = [

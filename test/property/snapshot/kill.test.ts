@@ -11,8 +11,8 @@ import { draw } from '../../support/runner/draws.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
 import { SnapshotWriter } from '../../../src/snapshot/snapshot-writer.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
-import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
-import type { DiskOperation } from '../../unit/snapshot/memory-disk.ts';
+import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
+import type { DiskOperation } from '../../support/snapshot/memory-disk.ts';
 import {
   addresses,
   at,
@@ -24,10 +24,10 @@ import {
   replayOptions,
   replayed,
   text,
-} from '../../unit/snapshot/world.ts';
-import type { World, WorldOptions } from '../../unit/snapshot/world.ts';
+} from '../../support/snapshot/snapshot-fixture.ts';
+import type { World, WorldOptions } from '../../support/snapshot/snapshot-fixture.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 import { forgedNames, textOf } from './histories.ts';
 
 /** What happens to a node that keeps a snapshot. */

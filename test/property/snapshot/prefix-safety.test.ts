@@ -9,7 +9,7 @@ import { formatLine } from '../../../src/snapshot/snapshot-line.ts';
 import type { SnapshotRecord } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
-import { MemoryDisk } from '../../unit/snapshot/memory-disk.ts';
+import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
 import {
   at,
   joined,
@@ -18,8 +18,8 @@ import {
   plain,
   replayOptions,
   text,
-} from '../../unit/snapshot/world.ts';
-import type { PlainState } from '../../unit/snapshot/world.ts';
+} from '../../support/snapshot/snapshot-fixture.ts';
+import type { PlainState } from '../../support/snapshot/snapshot-fixture.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { forgedNames, records, statesOf } from './histories.ts';
 

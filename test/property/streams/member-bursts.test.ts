@@ -8,8 +8,8 @@ import { coalesceMembers } from '../../../src/streams/coalesce.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { actions, changesOf, isPresent } from './changes.ts';
-import type { Change } from './changes.ts';
+import { actions, changesOf, isPresent } from '../../support/engine/changes.ts';
+import type { Change } from '../../support/engine/changes.ts';
 
 /** What the manual promises for one member's changes and events, if the subscriber was last told `told` about it. */
 function netEffect(changes: readonly Change[], kinds: readonly string[], told: string | undefined) {

@@ -8,8 +8,8 @@ import { Journal } from '../../../src/journal/journal.ts';
 import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { actions, changesOf, isPresent } from './changes.ts';
-import type { Change } from './changes.ts';
+import { actions, changesOf, isPresent } from '../../support/engine/changes.ts';
+import type { Change } from '../../support/engine/changes.ts';
 
 /** The events that the manual promises for a change. */
 function eventsOf({ before, after }: Change): object[] {

@@ -1,7 +1,7 @@
 /** Go agents and Folkmoot nodes in one cluster, and what each of them hears of user events. */
 
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
-import { at, embed, observers } from '../../integration/node/embedded.ts';
+import { at, embed, observers } from '../nodes/embedded.ts';
 import type { Crew } from '../processes/crew.ts';
 import { startGoAgent } from './go-agent.ts';
 import type { GoAgent } from './go-agent.ts';

@@ -4,7 +4,7 @@ import type { Terminal } from '../../../src/agent/commands/command-context.ts';
 import { loadSubcommands } from '../../../src/agent/commands/subcommands.ts';
 import { runProgram } from '../../../src/agent/program.ts';
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
-import { noHost } from '../../unit/agent/commands/cli.ts';
+import { noHost } from './cli.ts';
 
 // Node.js blocks while it loads modules. In the middle of a test, that can outlast the short lease of a registry.
 await Promise.all([

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { decode } from 'dns-packet';
 import type { Answer } from 'dns-packet';
 
-import { query } from '../../unit/ports/dns/questions.ts';
+import { query } from '../wire/dns-questions.ts';
 import type { Ports } from '../agents/http-agent.ts';
 import { renamedPorts } from './sequences.ts';
 

@@ -1,7 +1,7 @@
 /** A server of examples/partitioned-log in the simulator. */
 
-import { folder } from '../../property/registry/simulated-disk.ts';
-import type { SimulatedDisk } from '../../property/registry/simulated-disk.ts';
+import { folder } from './simulated-disk.ts';
+import type { SimulatedDisk } from './simulated-disk.ts';
 
 const load = (file: string): Promise<unknown> =>
   import(new URL(`../../../examples/partitioned-log/${file}`, import.meta.url).href);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { helpGroupOf } from '../../../src/agent/help-groups.ts';
 import { runProgram } from '../../../src/agent/program.ts';
 import type { StartFlags } from '../../../src/agent/start-flags.ts';
-import { noHost } from './commands/cli.ts';
+import { noHost } from '../../support/commands/cli.ts';
 
 describe('the command line', () => {
   it('starts with defaults that need no network', async () => {

@@ -4,8 +4,8 @@ import { firstValueFrom, map, skip } from 'rxjs';
 import { expect, it } from 'vitest';
 
 import { timeLeftMs, withDeadline } from '../../../src/system/requests/deadline.ts';
-import { FakeServer } from './fake-backend.ts';
-import { openOn } from './mirror/side-by-side.ts';
+import { FakeServer } from '../../support/fakes/fake-backend.ts';
+import { openOn } from '../../support/fakes/side-by-side.ts';
 
 it('its check functions have no deadline', async () => {
   await using registry = await openOn(new FakeServer(), 'a');

@@ -1,7 +1,7 @@
 /** Advances a fake clock in steps, so that a fake server can answer in between. */
 
 import { waitFor } from '../../support/results/wait-for.ts';
-import type { FakeClock } from '../registry/fake-clock.ts';
+import type { FakeClock } from '../../support/fakes/fake-clock.ts';
 
 /** Lets time pass until something is so. */
 export async function passUntil(clock: FakeClock, check: () => boolean): Promise<void> {

@@ -12,8 +12,8 @@ import type { Registry } from '../../../src/registry/api.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { openOn } from './mirror/side-by-side.ts';
-import { FakeServer } from './fake-backend.ts';
+import { openOn } from '../../support/fakes/side-by-side.ts';
+import { FakeServer } from '../../support/fakes/fake-backend.ts';
 
 /** The fake store gives its nodes another address, so a server on loopback must name its own. */
 const address = '127.0.0.1';

@@ -18,8 +18,8 @@ import type { Registry } from '../../../src/registry/api.ts';
 import { keptWarnings } from '../../support/results/kept-log.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { FakeClock } from '../registry/fake-clock.ts';
-import { FakeServer } from './fake-backend.ts';
+import { FakeClock } from '../../support/fakes/fake-clock.ts';
+import { FakeServer } from '../../support/fakes/fake-backend.ts';
 import { pass, passUntil, pauseOn } from './pass-time.ts';
 
 const ttlMs = 15_000;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Dice } from '../../../stress/support/random.ts';
+import { Dice } from '../../support/runner/dice.ts';
 import { History } from '../../checker/history.ts';
 import { drawScript, formatScript, parseScript, shrinkScript } from '../../checker/script.ts';
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
-import { hanging, Stage, tcp } from './stage.ts';
+import { hanging, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const probe = { kind: 'http', url: 'http://127.0.0.1/', headers: {} } as CheckSpec['probe'];
 const health = { ...tcp, name: 'health', probe };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BeatWatch } from '../../../src/checks/main-beat.ts';
-import { Stage, tcp } from './stage.ts';
+import { Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const nsPerMs = 1_000_000n;
 const eventLoop = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { good, Stage, tcp } from './stage.ts';
+import { good, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const fn = { ...tcp, name: 'fn', fall: 1, rise: 1, probe: { kind: 'function' } } as const;
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import { BeatWriter } from '../../../src/checks/main-beat.ts';
-import { hanging, registration, Stage, tcp } from './stage.ts';
+import { hanging, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 /** Lets a check hang while no other instance is healthy. Returns its status after each of five minutes. */
 async function statusesOf(spec: CheckSpec, each?: (stage: Stage, ms: number) => unknown) {

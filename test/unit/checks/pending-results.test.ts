@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { betterDelayMsMax, worseDelayMsMax } from '../../../src/checks/pending-results.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import type { CheckStatus } from '../../../src/model/services/service.ts';
-import { hanging, Stage, tcp } from './stage.ts';
+import { hanging, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const ttl: CheckSpec = {
   ...tcp,

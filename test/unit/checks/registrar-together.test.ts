@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hanging, put, registration, Stage, tcp } from './stage.ts';
+import { hanging, put, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 it('changes that belong together are one write, also if they change the health of the node', async () => {
   const stage = new Stage();

@@ -2,7 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { RegistrarReply } from '../../../src/checks/registrar-protocol.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { settled } from '../../support/fakes/manual-clock.ts';
-import { bad, good, hanging, put, refused, registration, Stage, tcp } from './stage.ts';
+import {
+  bad,
+  good,
+  hanging,
+  put,
+  refused,
+  registration,
+  Stage,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 const ttl = {
   ...tcp,

@@ -5,7 +5,14 @@ import { describe, expect, it, vi } from 'vitest';
 import { checkRetriesPerSecondMax, checkStartRunsMax } from '../../../src/checks/check-host.ts';
 import type { CheckSpec, CheckStart } from '../../../src/checks/check-spec.ts';
 import { hostClock } from '../../../src/checks/host-clock.ts';
-import { bad, good, hanging, registration, Stage, tcp } from './stage.ts';
+import {
+  bad,
+  good,
+  hanging,
+  registration,
+  Stage,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 const many = (count: number, spec: CheckSpec) =>
   Array.from({ length: count }, (_, index) => ({ ...spec, name: `tcp-${index}` }));

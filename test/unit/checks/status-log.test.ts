@@ -4,7 +4,7 @@ import { nodeRecordId } from '../../../src/model/services/service.ts';
 import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
 import { changesText, troubleAgeMs } from '../../../src/model/services/status-history.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
-import { refused, registration, Stage, tcp } from './stage.ts';
+import { refused, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const ttl = {
   ...tcp,

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
-import { bad, good, registration, Stage, tcp } from './stage.ts';
+import { bad, good, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const script: CheckSpec = {
   ...tcp,

@@ -19,7 +19,7 @@ import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { certificates } from '../../support/tls/certificates.ts';
 import { closeAfterTest, dispatcherOf, start, url as plainUrl } from './dispatchers.ts';
-import { registryOf, served } from './servers.ts';
+import { registryOf, served } from '../../support/clients/servers.ts';
 
 const url = 'https://log.service.folkmoot/';
 const { ca } = certificates;

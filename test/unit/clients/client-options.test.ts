@@ -9,7 +9,7 @@ import { registerResolver } from '../../../src/clients/grpc/index.ts';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { Registry } from '../../../src/registry/index.ts';
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
-import { FakeNode } from '../registry/fake-node.ts';
+import { FakeNode } from '../../support/fakes/fake-node.ts';
 
 type Options = Readonly<Record<string, unknown>>;
 

@@ -10,8 +10,8 @@ import type {
   RegistryDispatcherOptions,
 } from '../../../src/clients/undici/index.ts';
 import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
-import { testServer } from './servers.ts';
-import type { TestServer } from './servers.ts';
+import { testServer } from '../../support/clients/servers.ts';
+import type { TestServer } from '../../support/clients/servers.ts';
 
 export const url = 'http://log.service.folkmoot/';
 

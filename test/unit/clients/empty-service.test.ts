@@ -20,7 +20,7 @@ import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import { createSocket } from '../../../src/clients/net/index.ts';
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
 import type { Registry } from '../../../src/registry/api.ts';
-import { FakeNode } from '../registry/fake-node.ts';
+import { FakeNode } from '../../support/fakes/fake-node.ts';
 import { start as startHttp, url } from './dispatchers.ts';
 import { closeAll, say, start as startGrpc } from './grpc-echo.ts';
 

@@ -20,11 +20,11 @@ import { registryDispatcher, registryInterceptor } from '../../../src/clients/un
 import { seededRandom } from '../../../src/utils/random.ts';
 import type { ChangeSet, WatchOptions } from '../../../src/registry/api.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { FakeNode } from '../registry/fake-node.ts';
-import { testCertificate, testKey } from './certificate.ts';
+import { FakeNode } from '../../support/fakes/fake-node.ts';
+import { testCertificate, testKey } from '../../support/clients/certificate.ts';
 import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
-import { registryOf, served } from './servers.ts';
-import type { TestServer } from './servers.ts';
+import { registryOf, served } from '../../support/clients/servers.ts';
+import type { TestServer } from '../../support/clients/servers.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;

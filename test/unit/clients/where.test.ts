@@ -21,7 +21,7 @@ import { errorCode } from '../../../src/utils/error-message.ts';
 import type { Registry, ServiceInstance } from '../../../src/registry/api.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { FakeNode, turn } from '../registry/fake-node.ts';
+import { FakeNode, turn } from '../../support/fakes/fake-node.ts';
 import { start as startHttp, url } from './dispatchers.ts';
 import { clientOf, closeAll, say, start as startGrpc } from './grpc-echo.ts';
 

@@ -12,7 +12,7 @@ import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
 import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
-import { registryOf } from './servers.ts';
+import { registryOf } from '../../support/clients/servers.ts';
 
 type Client = (registry: FakeRegistry, options: ClientOptions) => () => Promise<Readable>;
 

@@ -7,7 +7,7 @@ import { distance } from '../../../src/coordinates/coordinate.ts';
 import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
 import { seededRandom } from '../../../src/utils/random.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { fromHex, loadVectors, toHex } from '../wire/vectors.ts';
+import { fromHex, loadVectors, toHex } from '../../support/wire/vectors.ts';
 
 interface GoCoordinate {
   readonly Vec: readonly number[];

@@ -4,7 +4,7 @@ import { codec } from '../../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
 import { capable, openRegistry } from './replication/wires.ts';
-import { Harness } from './harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 const epoch = 1;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from './harness.ts';
+import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
 
 describe('leaving', () => {
   it('gossips the intent, then its own dead message, and then waits a while', () => {

@@ -8,8 +8,8 @@ import { delegateCallBytesMax } from '../../../src/core/membership/delegate-call
 import { windowBytesMax } from '../../../src/core/messaging/lamport-window.ts';
 import type { PushPull } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive, Harness } from './harness.ts';
-import { asked, heard, reply } from './query-messages.ts';
+import { alive, Harness } from '../../support/engine/harness.ts';
+import { asked, heard, reply } from '../../support/engine/query-messages.ts';
 
 const event = (time: number, payload: Uint8Array) =>
   ({ kind: 'user-event', name: 'x', time, payload, coalesce: false }) as const;

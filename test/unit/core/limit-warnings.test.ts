@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { delegateCallsMax } from '../../../src/core/membership/delegate-calls.ts';
-import { Harness, alive } from './harness.ts';
+import { Harness, alive } from '../../support/engine/harness.ts';
 
 const warnings = ({ outputs }: Harness) =>
   outputs.flatMap((one) =>

@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineOptions } from '../../../src/core/options.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from './harness.ts';
-import { heard } from './query-messages.ts';
+import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
+import { heard } from '../../support/engine/query-messages.ts';
 
 /** The clocks of a node that has seen the times 69, 79 and 89. */
 const startClocks = { memberTime: 70, eventTime: 80, queryTime: 90 };

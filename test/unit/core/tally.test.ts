@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive, Harness } from './harness.ts';
+import { alive, Harness } from '../../support/engine/harness.ts';
 
 const measures = (node: Harness) => node.engine.stats().measures;
 const quiet = { gossipNodes: 0, indirectChecks: 0, streamProbes: false };

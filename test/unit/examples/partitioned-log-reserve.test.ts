@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { folder, SimulatedDisk } from '../../property/registry/simulated-disk.ts';
+import { folder, SimulatedDisk } from '../../support/example-logs/simulated-disk.ts';
 
 const url = new URL('../../../examples/partitioned-log/store.mjs', import.meta.url);
 const { Store } = (await import(url.href)) as {

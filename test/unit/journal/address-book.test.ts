@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { Cause, Fact } from '../../../src/model/members/fact.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 import { reasons, texts } from './reasons.ts';
 
 const address = { ip: '10.0.0.2', port: 7946 };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Causes } from '../../../src/journal/causes.ts';
 import type { Cause, Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 import { consequence, gossip, pushPull, ranOut, report } from './reasons.ts';
 
 /** The cause of the last of these facts, as users read it. */

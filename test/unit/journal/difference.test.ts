@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { factsBetween } from '../../../src/journal/difference.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
-import { arrival, claim, fact, fold } from './facts.ts';
+import { arrival, claim, fact, fold } from '../../support/engine/facts.ts';
 
 const failed = [
   fact({ kind: 'node-failed', at: 5, incarnation: 1, from: 'db' }),

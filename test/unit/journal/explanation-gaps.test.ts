@@ -3,7 +3,7 @@ import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { explanationText } from '../../../src/journal/explanation-text.ts';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause } from '../../../src/model/members/fact.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 import { failed, observer, ranOut, reasons, suspected, texts } from './reasons.ts';
 
 describe('a gap in an explanation', () => {

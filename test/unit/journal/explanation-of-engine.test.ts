@@ -6,8 +6,8 @@ import { reasonsFor } from '../../../src/journal/explanation.ts';
 import type { Reasons } from '../../../src/journal/explanation.ts';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { SimulationOptions } from '../../../src/testing/simulation-options.ts';
-import { recordedCluster } from '../recorder/recorded-cluster.ts';
-import type { RecordedCluster } from '../recorder/recorded-cluster.ts';
+import { recordedCluster } from '../../support/simulation/recorded-cluster.ts';
+import type { RecordedCluster } from '../../support/simulation/recorded-cluster.ts';
 
 function cluster(options: SimulationOptions = {}): RecordedCluster {
   const made = recordedCluster({ seed: 4, nodes: 5, ...options });

@@ -4,7 +4,7 @@ import type { Reasons } from '../../../src/journal/explanation.ts';
 import { explanationText } from '../../../src/journal/explanation-text.ts';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, Fact } from '../../../src/model/members/fact.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 import {
   consequence,
   failed,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Journal, replay } from '../../../src/journal/journal.ts';
-import { arrival, fact, fold } from './facts.ts';
+import { arrival, fact, fold } from '../../support/engine/facts.ts';
 
 const failure = [
   fact({ kind: 'node-failed', at: 2, incarnation: 1, from: 'db' }),

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, NodeDescription } from '../../../src/model/members/fact.ts';
 import { explain } from '../../../src/node/observing/why.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 
 const start = Date.UTC(2026, 0, 1, 3, 10);
 const consequence: Cause = { kind: 'consequence' };

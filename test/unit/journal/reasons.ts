@@ -4,7 +4,7 @@ import { reasonsFor } from '../../../src/journal/explanation.ts';
 import type { Reasons } from '../../../src/journal/explanation.ts';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, Fact, ProbeReport } from '../../../src/model/members/fact.ts';
-import { fact } from './facts.ts';
+import { fact } from '../../support/engine/facts.ts';
 
 export const observer = 'us';
 

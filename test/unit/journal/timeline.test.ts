@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import { Timeline } from '../../../src/journal/timeline.ts';
-import { arrival, claim, fact } from './facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 
 const address = { ip: '10.0.0.2', port: 7946 };
 const gossip = { kind: 'gossip', via: '10.0.0.2:7946' } as const;

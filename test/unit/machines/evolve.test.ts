@@ -7,7 +7,7 @@ import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../property/machines/walk.ts';
+import { Walk, histories } from '../../support/engine/walk.ts';
 
 it('the facts of any history give the same states and clocks as actors of both machines', async () => {
   await fc.assert(

@@ -5,7 +5,7 @@ import { followMember } from '../../../src/machines/index.ts';
 import type { Member } from '../../../src/model/members/member.ts';
 import type { LifecycleState } from '../../../src/model/members/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { arrival, claim, fact } from '../journal/facts.ts';
+import { arrival, claim, fact } from '../../support/engine/facts.ts';
 
 const suspicion = fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' });
 const refutation = fact({ kind: 'node-refuted', at: 3, ...claim(2) });

@@ -7,7 +7,7 @@ import { Deferred } from '../../../src/utils/deferred.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { storeAsInManual } from '../../support/fakes/storing-recipe.ts';
-import { arrival, cause, claim, fact } from '../journal/facts.ts';
+import { arrival, cause, claim, fact } from '../../support/engine/facts.ts';
 
 const alive = arrival();
 const suspicion = [fact({ kind: 'node-suspected', incarnation: 1, from: 'db' })];

@@ -10,7 +10,7 @@ import {
 } from '../../../src/machines/member-product.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
 import type { MemberState, NodeState } from '../../../src/model/members/member.ts';
-import { memberEventsAround, nodeEventsAround } from './events.ts';
+import { memberEventsAround, nodeEventsAround } from '../../support/engine/machine-events.ts';
 import { askTable } from './oracle.ts';
 
 /** Both machines with what they remember; the orders stay below this, which is enough to meet all. */

@@ -8,7 +8,12 @@ import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
 import type { MemberState, NodeState } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { memberEvents, memberEventsAround, nodeEvents, nodeEventsAround } from './events.ts';
+import {
+  memberEvents,
+  memberEventsAround,
+  nodeEvents,
+  nodeEventsAround,
+} from '../../support/engine/machine-events.ts';
 import { askMachine, askTable } from './oracle.ts';
 
 const nodeStates: readonly NodeState[] = ['unknown', 'alive', 'suspect', 'failed', 'left'];

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Followers } from '../../../src/node/follow.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { FakeNode, turn } from '../registry/fake-node.ts';
+import { FakeNode, turn } from '../../support/fakes/fake-node.ts';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -5,7 +5,7 @@ import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.t
 import type { Output } from '../../../src/core/output.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { addressOf, alive } from '../core/harness.ts';
+import { addressOf, alive } from '../../support/engine/harness.ts';
 import { RecordedNode } from './recorded-node.ts';
 
 const text = (body: string): Uint8Array => new TextEncoder().encode(body);

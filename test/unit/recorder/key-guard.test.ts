@@ -3,8 +3,8 @@ import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive } from '../core/harness.ts';
-import { heard } from '../core/query-messages.ts';
+import { alive } from '../../support/engine/harness.ts';
+import { heard } from '../../support/engine/query-messages.ts';
 import { RecordedNode, keyOf } from './recorded-node.ts';
 
 const own = keyOf('own');

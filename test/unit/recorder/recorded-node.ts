@@ -14,7 +14,7 @@ import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { keyringAccess } from '../../../src/workers/storage/keyring-access.ts';
-import { addressOf } from '../core/harness.ts';
+import { addressOf } from '../../support/engine/harness.ts';
 
 /** A key that occurs nowhere else. */
 export function keyOf(name: string, bytes = 32): Buffer {

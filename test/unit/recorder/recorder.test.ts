@@ -5,9 +5,9 @@ import type { PushPull } from '../../../src/model/messages/message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { recordingVersion } from '../../../src/recorder/recording.ts';
 import { replay } from '../../../src/testing/replay.ts';
-import { alive } from '../core/harness.ts';
-import { heard } from '../core/query-messages.ts';
-import { recordedCluster } from './recorded-cluster.ts';
+import { alive } from '../../support/engine/harness.ts';
+import { heard } from '../../support/engine/query-messages.ts';
+import { recordedCluster } from '../../support/simulation/recorded-cluster.ts';
 import { RecordedNode } from './recorded-node.ts';
 
 /** What `call` throws. */

@@ -8,8 +8,8 @@ import type { Registration, Registry } from '../../../src/registry/api.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import type { Disagreement, DualRegistry } from '../../../src/registry/dual-registry.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { FakeServer } from '../backends/fake-backend.ts';
-import { openOn } from '../backends/mirror/side-by-side.ts';
+import { FakeServer } from '../../support/fakes/fake-backend.ts';
+import { openOn } from '../../support/fakes/side-by-side.ts';
 
 describe('a dual registry', () => {
   let read: Registry;

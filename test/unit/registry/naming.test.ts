@@ -4,7 +4,7 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import { defineService } from '../../../src/registry/index.ts';
 import type { Registration, Registry, ServiceMeta } from '../../../src/registry/index.ts';
-import { FakeNode } from './fake-node.ts';
+import { FakeNode } from '../../support/fakes/fake-node.ts';
 
 /** A schema as Zod would make one, as far as the compiler is concerned; it takes anything. */
 function schemaOf<Types extends { readonly input: unknown; readonly output: unknown }>() {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Dice } from '../../../stress/support/random.ts';
+import { Dice } from '../../support/runner/dice.ts';
 import { regressions } from '../../comparison/compare.ts';
 import type { Player } from '../../comparison/compare.ts';
 import { plain } from '../../comparison/harmed.ts';

@@ -3,8 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Note } from '../../../src/core/output.ts';
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
-import { MemoryDisk } from './memory-disk.ts';
-import { at, joined, openWorld, path, plain, replayOptions } from './world.ts';
+import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
+import {
+  at,
+  joined,
+  openWorld,
+  path,
+  plain,
+  replayOptions,
+} from '../../support/snapshot/snapshot-fixture.ts';
 
 const lines = [
   'alive: a 127.0.0.1:1',

@@ -20,7 +20,14 @@ import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/snapshot-file.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { addresses, at, failed, joined, replayed, replayOptions } from './world.ts';
+import {
+  addresses,
+  at,
+  failed,
+  joined,
+  replayed,
+  replayOptions,
+} from '../../support/snapshot/snapshot-fixture.ts';
 
 let folder = '';
 let now = 0;

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { seededRandom } from '../../../src/utils/random.ts';
 import { rejoinTargets } from '../../../src/snapshot/rejoin.ts';
-import { at } from './world.ts';
+import { at } from '../../support/snapshot/snapshot-fixture.ts';
 
 const nodes = new Map(Array.from({ length: 20 }, (_, index) => [`n${index}`, at(index)]));
 const failed = new Map<string, ReturnType<typeof at>>();

@@ -5,7 +5,12 @@ import { describe, expect, it } from 'vitest';
 import { lineBytesMax } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
-import { addresses, plain, replayOptions, replayed } from './world.ts';
+import {
+  addresses,
+  plain,
+  replayOptions,
+  replayed,
+} from '../../support/snapshot/snapshot-fixture.ts';
 
 describe('a file that a Go agent left', () => {
   it('when it was killed gives its members and clocks', () => {

@@ -17,7 +17,7 @@ import {
   replayOptions,
   replayed,
   text,
-} from './world.ts';
+} from '../../support/snapshot/snapshot-fixture.ts';
 
 const about = { at: 0, cause: { kind: 'checkpoint' } } as const;
 

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 
-import { MemoryDisk } from './memory-disk.ts';
-import { at, joined, openWorld, path } from './world.ts';
-import type { World } from './world.ts';
+import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
+import { at, joined, openWorld, path } from '../../support/snapshot/snapshot-fixture.ts';
+import type { World } from '../../support/snapshot/snapshot-fixture.ts';
 
 const syncs = ({ disk }: World): number =>
   disk.deeds.filter((deed) => deed === `sync ${path}`).length;

@@ -9,7 +9,7 @@ import { Inbox } from '../../../src/node/messaging/inbox.ts';
 import { streamEvent } from '../../../src/ports/rpc/client/stream-event.ts';
 import { shownMap, shownRecord } from '../../../src/streams/json.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { arrival, claim, fact, fold } from '../journal/facts.ts';
+import { arrival, claim, fact, fold } from '../../support/engine/facts.ts';
 
 function viewOf(...facts: readonly ReturnType<typeof fact>[]): MemberView {
   const view = new MemberView();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact, FactKind } from '../../../src/model/members/fact.ts';
 import { eventOf } from '../../../src/streams/member-events.ts';
-import { arrival, cause, claim, fact, web } from '../journal/facts.ts';
+import { arrival, cause, claim, fact, web } from '../../support/engine/facts.ts';
 
 const member = web(...arrival());
 

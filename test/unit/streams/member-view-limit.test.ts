@@ -3,7 +3,7 @@
 import { take } from 'rxjs';
 import { expect, it } from 'vitest';
 import { MemberView, pendingUpdatesMax } from '../../../src/streams/member-view.ts';
-import { changesOf } from '../../property/streams/changes.ts';
+import { changesOf } from '../../support/engine/changes.ts';
 
 it('too many changes from a callback are refused, and any number from outside is applied', () => {
   const facts = changesOf([{ name: 'x', does: 'runs', role: 'web', port: 1 }])[0]?.facts ?? [];

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, expectTypeOf, it } from 'vitest';
 import { Journal } from '../../../src/journal/journal.ts';
 import type { MemberEvent, SuspicionEvent } from '../../../src/streams/member-events.ts';
 import { MemberView, pendingUpdatesMax } from '../../../src/streams/member-view.ts';
-import { arrival, claim, fact, fold } from '../journal/facts.ts';
+import { arrival, claim, fact, fold } from '../../support/engine/facts.ts';
 
 const suspicion = fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' });
 const refutation = fact({ kind: 'node-refuted', at: 3, ...claim(2) });

@@ -4,7 +4,7 @@ import { distinctUntilChanged, firstValueFrom, map, shareReplay, toArray } from 
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { arrival, fact, fold } from '../journal/facts.ts';
+import { arrival, fact, fold } from '../../support/engine/facts.ts';
 
 function failure(name: string): ReturnType<typeof fact>[] {
   return [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
-import { arrival, claim, fact, fold } from '../journal/facts.ts';
+import { arrival, claim, fact, fold } from '../../support/engine/facts.ts';
 
 const suspicion = fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' });
 const refutation = fact({ kind: 'node-refuted', at: 3, ...claim(2) });

@@ -10,8 +10,8 @@ import { openPacket } from '../../../src/wire/packet.ts';
 import { encodeSerfMessage } from '../../../src/wire/serf-writer.ts';
 import { sealStream, StreamReader } from '../../../src/wire/stream.ts';
 import { memberlistMessage, nodeEntry, relay, serfMessage } from './go-values.ts';
-import { fromHex, loadVectors, toHex } from './vectors.ts';
-import type { GoStruct } from './vectors.ts';
+import { fromHex, loadVectors, toHex } from '../../support/wire/vectors.ts';
+import type { GoStruct } from '../../support/wire/vectors.ts';
 
 interface Decoded {
   readonly type: number;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 
 import { BucketDigest, digestBytes, ownerKey } from '../../../src/catalogue/bucket-digest.ts';
 import { limits } from '../../../src/wire/limits.ts';
-import { toHex } from './vectors.ts';
+import { toHex } from '../../support/wire/vectors.ts';
 
 const place = { epoch: 1_700_000_000_000, version: 300 };
 

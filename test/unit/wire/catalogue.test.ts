@@ -8,7 +8,7 @@ import type {
 } from '../../../src/model/messages/catalogue-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { limits } from '../../../src/wire/limits.ts';
-import { fromHex, toHex } from './vectors.ts';
+import { fromHex, toHex } from '../../support/wire/vectors.ts';
 
 const epoch = 1_700_000_000_000;
 const epochHex = 'cf0000018bcfe56800';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { defaultCoordinateConfig } from '../../../src/coordinates/coordinate-config.ts';
 import { originCoordinate } from '../../../src/coordinates/coordinate.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { fromHex } from './vectors.ts';
+import { fromHex } from '../../support/wire/vectors.ts';
 
 const origin = originCoordinate(defaultCoordinateConfig);
 

@@ -12,8 +12,14 @@ import type {
   SerfMessage,
 } from '../../../src/model/messages/serf-message.ts';
 import { messageTypes, serfTypes } from '../../../src/wire/message-types.ts';
-import { bytesOf, bytesOrNull, integerMapOf, integerOf, textMapOf } from './vectors.ts';
-import type { GoStruct } from './vectors.ts';
+import {
+  bytesOf,
+  bytesOrNull,
+  integerMapOf,
+  integerOf,
+  textMapOf,
+} from '../../support/wire/vectors.ts';
+import type { GoStruct } from '../../support/wire/vectors.ts';
 
 /** memberlist's messages that are one struct. */
 export function memberlistMessage(type: number, go: GoStruct): PacketMessage & StreamMessage;

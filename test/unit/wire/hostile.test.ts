@@ -10,7 +10,7 @@ import { limits } from '../../../src/wire/limits.ts';
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { sealStream, sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
 import type { StreamRead } from '../../../src/wire/stream.ts';
-import { fromHex } from './vectors.ts';
+import { fromHex } from '../../support/wire/vectors.ts';
 
 const plain = { keyring: undefined, label: '' };
 const keyring = new Keyring([new Uint8Array(16)]);

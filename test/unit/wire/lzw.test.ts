@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { compress, compressIfShorter, decompress } from '../../../src/wire/compression.ts';
 import { decodeLzw } from '../../../src/wire/lzw-decoder.ts';
 import { encodeLzw } from '../../../src/wire/lzw-encoder.ts';
-import { fromBase64, fromHex, loadVectors, outcome, toHex } from './vectors.ts';
+import { fromBase64, fromHex, loadVectors, outcome, toHex } from '../../support/wire/vectors.ts';
 
 interface LzwVector {
   readonly name: string;

@@ -7,8 +7,8 @@ import { messageTypes } from '../../../src/wire/message-types.ts';
 import { openPacket } from '../../../src/wire/packet.ts';
 import { StreamBody } from '../../../src/wire/stream-body.ts';
 import { memberlistMessage, nodeEntry } from './go-values.ts';
-import { dialectsOf, fromHex, loadVectors, outcome, toHex } from './vectors.ts';
-import type { GoStruct } from './vectors.ts';
+import { dialectsOf, fromHex, loadVectors, outcome, toHex } from '../../support/wire/vectors.ts';
+import type { GoStruct } from '../../support/wire/vectors.ts';
 
 interface MessageVector {
   readonly name: string;

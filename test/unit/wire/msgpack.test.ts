@@ -14,7 +14,7 @@ import {
   loadVectors,
   outcome,
   toHex,
-} from './vectors.ts';
+} from '../../support/wire/vectors.ts';
 
 interface DecodeVector {
   readonly name: string;

@@ -6,7 +6,7 @@ import { limits } from '../../../src/wire/limits.ts';
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { packetOverhead } from '../../../src/wire/security.ts';
 import type { Security } from '../../../src/wire/security.ts';
-import { fromHex, loadVectors, toHex } from './vectors.ts';
+import { fromHex, loadVectors, toHex } from '../../support/wire/vectors.ts';
 
 interface PacketVector {
   readonly name: string;

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
 import { readPacketMessage } from '../../../src/wire/memberlist-reader.ts';
-import { toHex } from './vectors.ts';
+import { toHex } from '../../support/wire/vectors.ts';
 
 const plain = { kind: 'suspect', incarnation: 3, node: 'b', from: 'a' } as const;
 const provisional = { ...plain, isProvisional: true } as const;

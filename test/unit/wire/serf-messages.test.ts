@@ -6,8 +6,8 @@ import { encodeFilter, readFilter } from '../../../src/wire/filters.ts';
 import { serfTypes } from '../../../src/wire/message-types.ts';
 import { encodeSerfMessage } from '../../../src/wire/serf-writer.ts';
 import { relay, serfMessage } from './go-values.ts';
-import { dialectsOf, fromHex, loadVectors, textMapOf, toHex } from './vectors.ts';
-import type { GoStruct } from './vectors.ts';
+import { dialectsOf, fromHex, loadVectors, textMapOf, toHex } from '../../support/wire/vectors.ts';
+import type { GoStruct } from '../../support/wire/vectors.ts';
 
 interface MessageVector {
   readonly name: string;

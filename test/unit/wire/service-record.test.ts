@@ -5,7 +5,7 @@ import type { CheckOutput, ServiceRecord } from '../../../src/model/services/ser
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';
-import { fromHex, toHex } from './vectors.ts';
+import { fromHex, toHex } from '../../support/wire/vectors.ts';
 import { recordOf } from '../../support/fakes/service-record.ts';
 
 const record = recordOf('api', {

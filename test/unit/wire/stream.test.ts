@@ -12,8 +12,8 @@ import { sealStream, sealStreamBytes, StreamReader } from '../../../src/wire/str
 import type { StreamRead } from '../../../src/wire/stream.ts';
 import { cpuTimeMs } from '../../support/machine/cpu-time.ts';
 import { memberlistMessage, nodeEntry } from './go-values.ts';
-import { dialectsOf, fromHex, loadVectors, toHex } from './vectors.ts';
-import type { GoStruct } from './vectors.ts';
+import { dialectsOf, fromHex, loadVectors, toHex } from '../../support/wire/vectors.ts';
+import type { GoStruct } from '../../support/wire/vectors.ts';
 
 interface StreamVector {
   readonly name: string;

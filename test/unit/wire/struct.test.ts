@@ -5,7 +5,7 @@ import { MsgpackWriter } from '../../../src/wire/msgpack-writer.ts';
 import { bool, optional, uintUpTo } from '../../../src/wire/shape.ts';
 import type { Shape } from '../../../src/wire/shape.ts';
 import { struct } from '../../../src/wire/struct.ts';
-import { fromHex, toHex } from './vectors.ts';
+import { fromHex, toHex } from '../../support/wire/vectors.ts';
 
 const count = uintUpTo(0xff);
 const released = struct({ port: count });

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Ack, Ping } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { readPacketMessage } from '../../../src/wire/memberlist-reader.ts';
-import { fromHex, toHex } from './vectors.ts';
+import { fromHex, toHex } from '../../support/wire/vectors.ts';
 
 const report = { kind: 'refusal-report', from: 'web-1', node: 'b', refusals: 2 } as const;
 const reportHex = 'c993a57765622d31a16202';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
-import { fromHex, toHex } from './vectors.ts';
+import { fromHex, toHex } from '../../support/wire/vectors.ts';
 
 const decode = (hex: string) => codec.decodeText(fromHex(hex));
 

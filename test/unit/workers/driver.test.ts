@@ -13,7 +13,7 @@ import { sealed } from '../../../src/workers/network/sealed.ts';
 import { streamsMax } from '../../../src/workers/network/stream-server.ts';
 import type { ConnectionListener } from '../../../src/workers/network/transport.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
-import { blockFor } from '../../integration/support/busy.ts';
+import { blockFor } from '../../support/faults/busy.ts';
 import { FakeEngine } from '../../support/fakes/fake-engine.ts';
 import { drivenNodes, exchange, perform, ping, plain, secret } from './driven-nodes.ts';
 

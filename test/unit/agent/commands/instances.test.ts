@@ -8,7 +8,7 @@ import type { OutputsAnswer } from '../../../../src/model/services/status-histor
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { openCli } from './cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 const critical = { status: 'critical', checks: [{ name: 'http', status: 'critical' }] } as const;
 const result = {

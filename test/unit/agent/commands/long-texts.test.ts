@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
 import { folded } from '../../../../src/agent/commands/wrapped.ts';
-import { openCli } from './cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 const text = 'The member checkout-7d9f8b6c5d did not answer over UDP. '.repeat(4).trim();
 const finding = { check: 'udp', verdict: 'warn', text, remedy: text };

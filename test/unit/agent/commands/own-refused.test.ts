@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 import { optionError } from '../../../../src/options/option-error.ts';
 import { parseInteger } from '../../../../src/options/parse-option.ts';
-import { openCli } from './cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 it.each([
   'services',

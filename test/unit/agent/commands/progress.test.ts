@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { openCli } from './cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 describe('progress', () => {
   it('is shown on a terminal only, on standard error, and taken away again', async () => {

@@ -4,9 +4,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { Deferred } from '../../../../src/utils/deferred.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { namedMember } from '../../ports/rpc/scripted-backend.ts';
-import type { Cli } from './cli.ts';
-import { openCli } from './cli.ts';
+import { namedMember } from '../../../support/fakes/scripted-backend.ts';
+import type { Cli } from '../../../support/commands/cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 let cli: Cli;
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { openCli } from './cli.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 it.each(['doctor', 'why a', 'top', 'watch api'])(
   '%s explains how a program opens an RPC port, if nothing listens',

@@ -3,8 +3,8 @@
 
 import { expect, it } from 'vitest';
 
-import { namedMember } from '../../ports/rpc/scripted-backend.ts';
-import { openCli } from './cli.ts';
+import { namedMember } from '../../../support/fakes/scripted-backend.ts';
+import { openCli } from '../../../support/commands/cli.ts';
 
 const repeated = (target: string) => `${target} is repeated, and only its last value counts.\n`;
 

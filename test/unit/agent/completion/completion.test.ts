@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { runProgram } from '../../../../src/agent/program.ts';
-import { noHost } from '../commands/cli.ts';
+import { noHost } from '../../../support/commands/cli.ts';
 
 describe('completion', () => {
   it.each(['zsh', 'fish'])('names every subcommand and its flags for %s', async (shell) => {

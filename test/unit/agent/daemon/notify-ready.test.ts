@@ -11,7 +11,7 @@ import { notifyReady } from '../../../../src/agent/daemon/notify-ready.ts';
 import { Deferred } from '../../../../src/utils/deferred.ts';
 import { silentLogger } from '../../../../src/node/logger.ts';
 import { temporaryFolder } from '../../../support/machine/temporary-folder.ts';
-import { FakeNode } from '../../registry/fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 it('an agent keeps nothing of its looks at its readiness', async () => {
   using folder = temporaryFolder();

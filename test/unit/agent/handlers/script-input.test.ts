@@ -7,7 +7,7 @@ import {
   scriptEnvironment,
   scriptInput,
 } from '../../../../src/agent/handlers/script-input.ts';
-import { memberOf, queryOf, userEventOf } from './events.ts';
+import { memberOf, queryOf, userEventOf } from '../../../support/agents/handler-events.ts';
 
 const self = { name: 'ourname', tags: new Map([['role', 'ourrole']]) };
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { logMembers } from '../../../../src/agent/log/serf-lines.ts';
 import type { MemberEvent, SuspicionEvent } from '../../../../src/streams/member-events.ts';
-import { KeptLog, memberOf } from '../handlers/events.ts';
+import { KeptLog, memberOf } from '../../../support/agents/handler-events.ts';
 
 it('Serf’s lines name each member, and how it left', () => {
   const member$ = new Subject<MemberEvent>();

@@ -16,7 +16,7 @@ import type { CloseReason, NodeStats } from '../../../../src/node/api.ts';
 import type { IncomingQuery } from '../../../../src/node/messaging/answers.ts';
 import type { MemberEvent } from '../../../../src/streams/member-events.ts';
 import type { UserEvent } from '../../../../src/streams/user-events.ts';
-import { KeptLog, memberOf } from '../handlers/events.ts';
+import { KeptLog, memberOf } from '../../../support/agents/handler-events.ts';
 
 describe('a line', () => {
   it('has the format that Serf’s agent sends', () => {

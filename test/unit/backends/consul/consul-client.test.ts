@@ -7,7 +7,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { ConsulClient } from '../../../../src/backends/consul/consul-client.ts';
 import type { CredentialSource } from '../../../../src/backends/settings/credentials.ts';
 import { limitMemoryMs } from '../../../../src/backends/transport/http-servers.ts';
-import { listening } from '../../../integration/checks/listening.ts';
+import { listening } from '../../../support/network/listening.ts';
 
 it('remembers a rate limit for an hour after the last refusal', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });

@@ -7,8 +7,8 @@ import { runMirror } from '../../../../src/backends/mirror/run-mirror.ts';
 import type { MirrorState } from '../../../../src/backends/mirror/run-mirror.ts';
 import type { Registry, ServiceInstance } from '../../../../src/registry/api.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { FakeServer } from '../fake-backend.ts';
-import { openOn, sideOn } from './side-by-side.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
+import { openOn, sideOn } from '../../../support/fakes/side-by-side.ts';
 
 const ttlMs = 3_000;
 const copied = { 'mirrored-from': 'a' };

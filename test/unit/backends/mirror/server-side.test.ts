@@ -8,10 +8,10 @@ import { openServerRegistry } from '../../../../src/backends/server-registry.ts'
 import type { Upkeep } from '../../../../src/backends/session/upkeep.ts';
 import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import type { Registry } from '../../../../src/registry/api.ts';
-import { FakeClock } from '../../registry/fake-clock.ts';
-import { FakeServer } from '../fake-backend.ts';
+import { FakeClock } from '../../../support/fakes/fake-clock.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
 import { pass, pauseOn } from '../pass-time.ts';
-import { openOn } from './side-by-side.ts';
+import { openOn } from '../../../support/fakes/side-by-side.ts';
 
 it.each([
   { scheme: 'consul', max: 1_536, renewMs: 7_680 },

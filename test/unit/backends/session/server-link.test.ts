@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 
 import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
-import { FakeClock } from '../../registry/fake-clock.ts';
-import { FakeServer } from '../fake-backend.ts';
+import { FakeClock } from '../../../support/fakes/fake-clock.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
 
 it('a registry that closes just after it has connected leaves no pause running', async () => {
   const signals: (AbortSignal | undefined)[] = [];

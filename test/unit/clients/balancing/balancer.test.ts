@@ -9,8 +9,8 @@ import { Router } from '../../../../src/clients/routing/router.ts';
 import type { AttemptResult } from '../../../../src/clients/balancing/measurement.ts';
 import { seededRandom } from '../../../../src/utils/random.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { FakeNode } from '../../registry/fake-node.ts';
-import { offer, play, shareOf, since } from '../fleet.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
+import { offer, play, shareOf, since } from '../../../support/clients/fleet.ts';
 
 /** The registry's own zone is the empty one. */
 async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {

@@ -2,8 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { errorsOf, firstTakes, latencyOf, play, shareOf, since } from '../fleet.ts';
-import type { Call, Scene } from '../fleet.ts';
+import {
+  errorsOf,
+  firstTakes,
+  latencyOf,
+  play,
+  shareOf,
+  since,
+} from '../../../support/clients/fleet.ts';
+import type { Call, Scene } from '../../../support/clients/fleet.ts';
 
 describe('a busy fleet', () => {
   const busy = { seconds: 30, workers: () => 1 };

@@ -3,8 +3,16 @@
 import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../../src/clients/client-options.ts';
-import { errorsOf, latencyOf, medianOf, percent, play, shareOf, since } from '../fleet.ts';
-import type { Call, Scene } from '../fleet.ts';
+import {
+  errorsOf,
+  latencyOf,
+  medianOf,
+  percent,
+  play,
+  shareOf,
+  since,
+} from '../../../support/clients/fleet.ts';
+import type { Call, Scene } from '../../../support/clients/fleet.ts';
 
 const weighing = (weights: readonly number[]) => weights.map((weight) => ({ weight }));
 

@@ -13,8 +13,8 @@ import {
   play,
   shareOf,
   since,
-} from '../fleet.ts';
-import type { Call, Scene } from '../fleet.ts';
+} from '../../../support/clients/fleet.ts';
+import type { Call, Scene } from '../../../support/clients/fleet.ts';
 
 const inTurns = { strategy: 'random' } as const;
 const equal = (count: number) => Array.from({ length: count }, () => ({}));

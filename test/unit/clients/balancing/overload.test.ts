@@ -5,8 +5,8 @@
 
 import { expect, it } from 'vitest';
 
-import { play } from '../fleet.ts';
-import type { Call, Scene } from '../fleet.ts';
+import { play } from '../../../support/clients/fleet.ts';
+import type { Call, Scene } from '../../../support/clients/fleet.ts';
 
 const answered = (calls: readonly Call[]) => calls.filter(({ status }) => status === 200).length;
 

@@ -4,8 +4,15 @@
 import { describe, expect, it } from 'vitest';
 
 import type { Random } from '../../../../src/utils/random.ts';
-import { errorsOf, firstTakes, medianOf, play, shareOf, since } from '../fleet.ts';
-import type { Scene } from '../fleet.ts';
+import {
+  errorsOf,
+  firstTakes,
+  medianOf,
+  play,
+  shareOf,
+  since,
+} from '../../../support/clients/fleet.ts';
+import type { Scene } from '../../../support/clients/fleet.ts';
 
 const inTurns = { strategy: 'random' } as const;
 const equal = (count: number) => Array.from({ length: count }, () => ({}));

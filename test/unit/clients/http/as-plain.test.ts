@@ -23,9 +23,9 @@ import {
 import type { RegistryHttpsAgentOptions } from '../../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../certificate.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
 import { closeAfterTest, start, url } from '../dispatchers.ts';
-import { deadInstance, registryOf, served } from '../servers.ts';
+import { deadInstance, registryOf, served } from '../../../support/clients/servers.ts';
 
 const secureUrl = url.replace('http', 'https');
 const forEver = { waitMs: 600_000, connectTimeoutMs: 600_000 };

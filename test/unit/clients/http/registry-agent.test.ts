@@ -13,9 +13,9 @@ import { RegistryAgent, RegistryHttpsAgent } from '../../../../src/clients/http/
 import type { RegistryAgentOptions } from '../../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../certificate.ts';
-import { deadInstance, served, testServer } from '../servers.ts';
-import type { TestServer } from '../servers.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
+import { deadInstance, served, testServer } from '../../../support/clients/servers.ts';
+import type { TestServer } from '../../../support/clients/servers.ts';
 
 const url = 'http://log.service.folkmoot/';
 const open: AsyncDisposable[] = [];

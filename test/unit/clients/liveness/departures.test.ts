@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 
 import { Departures } from '../../../../src/clients/liveness/departures.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { FakeNode } from '../../registry/fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 it('an address stays listed until its last instance has moved or gone', async () => {
   const node = new FakeNode();

@@ -16,7 +16,7 @@ import { createSocket } from '../../../../src/clients/net/index.ts';
 import { registryDispatcher } from '../../../../src/clients/undici/index.ts';
 import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { slowAcceptor } from '../../../support/network/slow-acceptor.ts';
-import { deadInstance, testServer } from '../servers.ts';
+import { deadInstance, testServer } from '../../../support/clients/servers.ts';
 
 const url = 'http://log.service.folkmoot/';
 

@@ -19,10 +19,10 @@ import type { RegistryDispatcherOptions } from '../../../../src/clients/undici/i
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../certificate.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
 import { closeAfterTest, dispatcherOf, get, start, url } from '../dispatchers.ts';
 import { clientOf, closeAll, namesSaid, say, start as startGrpc } from '../grpc-echo.ts';
-import { served } from '../servers.ts';
+import { served } from '../../../support/clients/servers.ts';
 
 afterEach(closeAll);
 

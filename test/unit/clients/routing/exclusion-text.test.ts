@@ -6,7 +6,7 @@ import { get } from 'node:http';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { RegistryAgent } from '../../../../src/clients/http/index.ts';
-import { FakeNode, turn } from '../../registry/fake-node.ts';
+import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 const checks = 'See whether it is registered and its checks pass';
 

@@ -12,7 +12,7 @@ import type { ClientOptions, HedgingOptions } from '../../../../src/clients/http
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import { closeAfterTest, dispatcherOf, start, url } from '../dispatchers.ts';
-import type { TestServer } from '../servers.ts';
+import type { TestServer } from '../../../support/clients/servers.ts';
 
 type Options = ClientOptions & { readonly hedging: HedgingOptions };
 

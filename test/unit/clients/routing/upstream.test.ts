@@ -7,7 +7,7 @@ import type { Upstream } from '../../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../../src/clients/client-options.ts';
 import { FakeRegistry, instanceAt } from '../../../support/fakes/fake-registry.ts';
-import { FakeNode } from '../../registry/fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 const host = 'log.service.folkmoot';
 const waitMs = 1_000;

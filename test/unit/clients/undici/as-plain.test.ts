@@ -19,9 +19,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { registryInterceptor } from '../../../../src/clients/undici/index.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../certificate.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
 import { closeAfterTest, dispatcherOf, get, start, url } from '../dispatchers.ts';
-import { deadInstance, registryOf, served } from '../servers.ts';
+import { deadInstance, registryOf, served } from '../../../support/clients/servers.ts';
 
 const breaking = () =>
   start('broken', (incoming) => incoming.resume().on('end', () => incoming.socket.destroy()));

@@ -11,7 +11,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { dispatcherOf, start, url } from '../dispatchers.ts';
-import type { TestServer } from '../servers.ts';
+import type { TestServer } from '../../../support/clients/servers.ts';
 
 const retry = { maxRetries: 2, minTimeout: 1, timeoutFactor: 1 };
 

@@ -10,7 +10,7 @@ import type { RegistryInterceptorOptions } from '../../../../src/clients/undici/
 import { errorCode } from '../../../../src/utils/error-message.ts';
 import type { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { closeAfterTest, dispatcherOf, start, url } from '../dispatchers.ts';
-import { registryOf } from '../servers.ts';
+import { registryOf } from '../../../support/clients/servers.ts';
 
 const retry = { minTimeout: 1, maxTimeout: 1 };
 const failing = (name: string) => start(name, (_, response) => response.writeHead(503).end());

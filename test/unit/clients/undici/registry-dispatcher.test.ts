@@ -16,8 +16,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../../src/clients/undici/index.ts';
 import { closeAfterTest, causeOf, dispatcherOf, get, start, url } from '../dispatchers.ts';
-import { testCertificate, testKey } from '../certificate.ts';
-import { deadInstance, served } from '../servers.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
+import { deadInstance, served } from '../../../support/clients/servers.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 

@@ -7,7 +7,7 @@ import { groupMax } from '../../../../src/core/detection/live-peers.ts';
 import { recentMs } from '../../../../src/core/detection/recent-deaths.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { Output } from '../../../../src/core/output.ts';
-import { addressOf, alive, Harness } from '../harness.ts';
+import { addressOf, alive, Harness } from '../../../support/engine/harness.ts';
 
 /** `walled` refuses the node's connections, but answers relays. `vanished` answers nothing. */
 type Conduct = 'well' | 'serf' | 'ended' | 'walled' | 'vanished' | 'tcp-only';

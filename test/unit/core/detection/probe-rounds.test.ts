@@ -1,8 +1,8 @@
 /** The order of probes, and how long an ignored ping counts. */
 
 import { expect, it } from 'vitest';
-import { addressOf, alive, crowd } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import { addressOf, alive, crowd } from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 it.each([
   { size: 2, returns: true },

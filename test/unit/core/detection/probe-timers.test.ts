@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Harness, alive } from '../harness.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
 
 function probing(): Harness {
   const node = new Harness({ gossipNodes: 0, gossipIntervalMs: 1e9 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import type { Ping } from '../../../../src/model/messages/message.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const others = ['b', 'c', 'd', 'e'];
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { rollCallMembersMax } from '../../../../src/core/detection/roll-call.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const relays = ['b', 'c', 'd'];
 /** The shortest suspicion timeout among up to ten members. */

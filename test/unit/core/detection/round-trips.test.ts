@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { RoundTrips } from '../../../../src/core/detection/round-trips.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 /** A node that has measured a round trip of 300 ms to `b`. */
 function distant(): Harness {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { tethersAcceptedMax } from '../../../../src/core/detection/tethers.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import type { RefusalReport } from '../../../../src/model/messages/refusal-report.ts';
-import { addressOf, alive, Harness } from '../harness.ts';
+import { addressOf, alive, Harness } from '../../../support/engine/harness.ts';
 
 type Dial = Extract<Output, { kind: 'exchange' }>;
 

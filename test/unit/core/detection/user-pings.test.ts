@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Command } from '../../../../src/core/input.ts';
 import { userPingsMax } from '../../../../src/core/detection/user-pings.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const ping = (changes: Partial<Extract<Command, { kind: 'ping' }>> = {}): Command => ({
   kind: 'ping',

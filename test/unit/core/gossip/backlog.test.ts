@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 
 import type { PushPull } from '../../../../src/model/messages/message.ts';
-import { Harness, alive } from '../harness.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
 
 /** A node never retires the message about itself. */
 const ownAlive = 1;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Harness, alive } from '../harness.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
 
 const batches = 40;
 const eventsPerBatch = 3;

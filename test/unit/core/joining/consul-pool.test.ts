@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { foreignPool } from '../../../../src/core/joining/consul-pool.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, Harness } from '../harness.ts';
+import { addressOf, Harness } from '../../../support/engine/harness.ts';
 
 const pool = { datacenter: 'dc1', segment: '' };
 const server = { role: 'consul', dc: 'dc1', segment: '', wan_join_port: '8302' };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 /** Node `n<stream>` joins by the stream of that number. */
 function join(

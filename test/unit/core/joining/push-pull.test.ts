@@ -4,7 +4,7 @@ import type { NodeEntry, PushPull } from '../../../../src/model/messages/message
 import type { SerfState } from '../../../../src/model/messages/serf-message.ts';
 import { ownVersions, versionsToBytes } from '../../../../src/model/members/versions.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const entry = (name: string, changes: Partial<NodeEntry> = {}): NodeEntry => ({
   name,

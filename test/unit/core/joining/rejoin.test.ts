@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const options = { pushPullIntervalMs: 30_000 };
 

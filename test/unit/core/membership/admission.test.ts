@@ -6,8 +6,16 @@ import { lamportJumpMax, lastLamportTime } from '../../../../src/model/members/l
 import type { Alive } from '../../../../src/model/messages/message.ts';
 import { metaBytesMax } from '../../../../src/model/messages/message-bounds.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, alive, crowd, entryOf, eventAt, queryOf, stateOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  entryOf,
+  eventAt,
+  queryOf,
+  stateOf,
+} from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 const longest = 'x'.repeat(nodeNameLengthMax);
 const speaks = (...bytes: number[]): Partial<Alive> => ({ versions: Uint8Array.from(bytes) });

@@ -5,8 +5,14 @@ import {
   delegateCallBytesMax,
   delegateCallsMax,
 } from '../../../../src/core/membership/delegate-calls.ts';
-import { addressOf, alive, crowd, entryOf, stateOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  entryOf,
+  stateOf,
+} from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 const timeoutMs = 300;
 

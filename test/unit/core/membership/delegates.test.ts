@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../../../src/core/membership/delegate-request.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const consults = { merge: true, alive: true, timeoutMs: 1000, acceptOnTimeout: false };
 const accept: Verdict = { accept: true };

@@ -2,8 +2,15 @@
 
 import { expect, it } from 'vitest';
 import { recentIntentsMax } from '../../../../src/core/membership/recent-intents.ts';
-import { addressOf, alive, crowd, dead, entryOf, stateOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  dead,
+  entryOf,
+  stateOf,
+} from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 it.each([
   { standing: 'alive', isLeavingItself: false },

@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { pendingMax } from '../../../../src/core/membership/failed-members.ts';
 import { longGoneMs } from '../../../../src/model/members/long-gone.ts';
-import { addressOf, alive, crowd } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import { addressOf, alive, crowd } from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 /** Only the reconnects contact a failed member. */
 const quiet = { gossipToTheDeadMs: 0, reconnectIntervalMs: 1_000 };

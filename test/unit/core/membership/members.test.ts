@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from 'vitest';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const join = (node: string, time: number) => ({ kind: 'join-intent', node, time }) as const;
 const leave = (node: string, time: number, prune = false) =>

@@ -9,9 +9,16 @@ import {
   massMoveNames,
 } from '../../../../src/core/membership/name-contests.ts';
 import { cases } from '../../../support/runner/cases.ts';
-import { addressOf, alive, crowd, entryOf, stateOf, tagsOf } from '../scene-messages.ts';
-import type { Claim } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  entryOf,
+  stateOf,
+  tagsOf,
+} from '../../../support/engine/scene-messages.ts';
+import type { Claim } from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 /** No probe, gossip or reconnect contacts an old address. */
 const quiet = { gossipToTheDeadMs: 1e7, gossipNodes: 0, reconnectIntervalMs: 1e7 };

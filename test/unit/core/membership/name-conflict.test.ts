@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, alive, queryOf, tagsOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import { addressOf, alive, queryOf, tagsOf } from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 const rival = addressOf('r');
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const suspect = (node: string, incarnation: number, from = 'c') =>
   ({ kind: 'suspect', node, incarnation, from }) as const;

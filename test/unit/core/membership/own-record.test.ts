@@ -5,8 +5,16 @@ import { expect, it } from 'vitest';
 import { incarnationMax } from '../../../../src/core/membership/nodes.ts';
 import { formatAddress } from '../../../../src/model/addresses/address.ts';
 import { cases } from '../../../support/runner/cases.ts';
-import { addressOf, alive, crowd, dead, entryOf, stateOf, tagsOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  dead,
+  entryOf,
+  stateOf,
+  tagsOf,
+} from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 it.each([
   { changes: 0, now: 'web', isJoin: true },

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { capabilityKey } from '../../../../src/catalogue/capability.ts';
 import { catalogueDefaults } from '../../../../src/catalogue/settings.ts';
 import { formatAddress } from '../../../../src/model/addresses/address.ts';
-import { addressOf, alive, crowd, dead, tagsOf } from '../scene-messages.ts';
-import { Scene, outcomeOf } from '../scene.ts';
+import { addressOf, alive, crowd, dead, tagsOf } from '../../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
 
 it.each([
   { kind: 'set-tags', ending: 'spreads', outcome: 'ok' },

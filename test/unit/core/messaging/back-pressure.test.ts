@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { eventsUnsentMax, eventsWaitingMax } from '../../../../src/core/messaging/own-events.ts';
-import { crowd, dead } from '../scene-messages.ts';
-import { Scene, outcomeOf } from '../scene.ts';
+import { crowd, dead } from '../../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
 
 describe.each(['gossips', 'leaves', 'is left alone'])('if a node %s after a burst', (next) => {
   it.each([

@@ -3,8 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import type { SerfState } from '../../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, alive, crowd, entryOf, eventAt, stateOf } from '../scene-messages.ts';
-import { Scene } from '../scene.ts';
+import {
+  addressOf,
+  alive,
+  crowd,
+  entryOf,
+  eventAt,
+  stateOf,
+} from '../../../support/engine/scene-messages.ts';
+import { Scene } from '../../../support/engine/scene.ts';
 
 const eventSlots = 16;
 const payload = Uint8Array.of(1);

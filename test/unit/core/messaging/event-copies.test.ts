@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 
 import { EventCopies } from '../../../../src/core/messaging/event-copies.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../harness.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
 
 function eventAt(time: number, lastByte = 0) {
   const payload = new Uint8Array(64).fill(lastByte, 63);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../src/core/input.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../harness.ts';
-import { asked, heard, reply } from '../query-messages.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
+import { asked, heard, reply } from '../../../support/engine/query-messages.ts';
 
 const bytes = (text: string): Uint8Array => codec.encodeText(text);
 const text = (payload: Uint8Array | null | undefined): string => codec.decodeText(payload ?? null);

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness } from '../harness.ts';
-import { heard } from '../query-messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { heard } from '../../../support/engine/query-messages.ts';
 
 /** It matches every node, and is estimated at a tenth of the budget. */
 const costly = (serial: number): string => `|a{980}${serial}`;

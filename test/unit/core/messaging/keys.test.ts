@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Query } from '../../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../harness.ts';
-import { asked, heard, reply } from '../query-messages.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
+import { asked, heard, reply } from '../../../support/engine/query-messages.ts';
 
 describe('a key operation', () => {
   const response = (query: Query, from: string, answer: object) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Harness, alive } from '../harness.ts';
+import { Harness, alive } from '../../../support/engine/harness.ts';
 
 const emit = (node: Harness, number: number): number =>
   node.command({

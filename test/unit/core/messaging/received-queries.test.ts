@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { openQueriesMax } from '../../../../src/core/messaging/received-queries.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { queryOf } from '../scene-messages.ts';
-import { Scene, outcomeOf } from '../scene.ts';
+import { queryOf } from '../../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
 
 const answer = codec.encodeText('0.5');
 const respond = (scene: Scene, query: number): string | undefined =>

@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { userEventBytesHardMax } from '../../../../src/model/messages/message-bounds.ts';
-import { eventAt, queryOf, stateOf } from '../scene-messages.ts';
-import { Scene, outcomeOf } from '../scene.ts';
-import type { Call } from '../scene.ts';
+import { eventAt, queryOf, stateOf } from '../../../support/engine/scene-messages.ts';
+import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
+import type { Call } from '../../../support/engine/scene.ts';
 
 const kinds = {
   'user-event': { option: 'userEventBytesMax', code: 'ERR_EVENT_SIZE' },

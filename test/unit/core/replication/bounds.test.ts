@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 import { capable, epoch, openRegistry, outcome, put, viewOf, withPeer } from './wires.ts';
 
 describe('requests for the outputs of its own checks', () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { CatalogueDeltas } from '../../../../src/model/messages/catalogue-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 import {
   Wires,
   capable,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { capabilityOf } from '../../../../src/catalogue/capability.ts';
 import { catalogueDefaults } from '../../../../src/catalogue/settings.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../harness.ts';
+import { Harness, addressOf } from '../../../support/engine/harness.ts';
 import {
   Wires,
   deltas,

@@ -14,7 +14,7 @@ import type { Alive } from '../../../../src/model/messages/message.ts';
 import { seededRandom } from '../../../../src/utils/random.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { openPacket } from '../../../../src/wire/packet.ts';
-import { Harness, addressOf, alive } from '../harness.ts';
+import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
 
 const plain = { keyring: undefined, label: '' };
 

@@ -15,7 +15,7 @@ import { KeptSpans } from '../../../support/results/kept-spans.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import { dispatcherOf, start, url } from '../../clients/dispatchers.ts';
 import * as grpc from '../../clients/grpc-echo.ts';
-import { registryOf } from '../../clients/servers.ts';
+import { registryOf } from '../../../support/clients/servers.ts';
 
 /** Makes `call` in each of three traces, and expects `count` client spans in each of them. */
 async function expectSpansOfEach(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { evolve } from '../../../../src/model/members/evolve.ts';
-import { arrival, claim, fact, fold, web } from '../../journal/facts.ts';
+import { arrival, claim, fact, fold, web } from '../../../support/engine/facts.ts';
 
 const suspected = fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' });
 const leaving = fact({ kind: 'member-leaving', at: 2, statusTime: 5 });

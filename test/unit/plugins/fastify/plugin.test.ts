@@ -16,7 +16,7 @@ import type { FolkmootFastifyOptions } from '../../../../src/plugins/fastify/ind
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { folderUntil } from '../../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { testCertificate, testKey } from '../../clients/certificate.ts';
+import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
 
 const open: FastifyInstance[] = [];
 

@@ -5,7 +5,7 @@ import { joined } from '../../../../src/ports/consul-http/entry-texts.ts';
 import type { EntryText } from '../../../../src/ports/consul-http/entry-texts.ts';
 import { listTexts } from '../../../../src/ports/consul-http/list-texts.ts';
 import type { ShapeContext } from '../../../../src/ports/consul-http/shapes.ts';
-import { FakeNode } from '../../registry/fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -13,7 +13,7 @@ import { writeResponse } from '../../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../../src/ports/dns/zone.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
-import { query } from './questions.ts';
+import { query } from '../../../support/wire/dns-questions.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -10,7 +10,7 @@ import { readQuery } from '../../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../../src/ports/dns/zone.ts';
 import { seededRandom } from '../../../../src/utils/random.ts';
-import { query } from './questions.ts';
+import { query } from '../../../support/wire/dns-questions.ts';
 
 const member = (name: string, ip: string, status = 'alive') =>
   ({ name, ip, port: 7946, status, tags: new Map([['role', 'web']]) }) as never;

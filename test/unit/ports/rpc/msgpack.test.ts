@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { encodeKey } from '../../../../src/wire/fields.ts';
 import { MsgpackWriter } from '../../../../src/wire/msgpack-writer.ts';
-import { dialectsOf, fromHex, loadVectors, toHex } from '../../wire/vectors.ts';
+import { dialectsOf, fromHex, loadVectors, toHex } from '../../../support/wire/vectors.ts';
 
 interface EncodeVector {
   readonly goType: string;

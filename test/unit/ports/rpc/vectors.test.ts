@@ -2,9 +2,14 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { loadVectors, toHex } from '../../wire/vectors.ts';
-import { bytesFrom, readAgent, readClient, valuesOf } from './transcript.ts';
-import type { Mishap, Transcript } from './transcript.ts';
+import { loadVectors, toHex } from '../../../support/wire/vectors.ts';
+import {
+  bytesFrom,
+  readAgent,
+  readClient,
+  valuesOf,
+} from '../../../support/wire/rpc-transcript.ts';
+import type { Mishap, Transcript } from '../../../support/wire/rpc-transcript.ts';
 
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 const mishaps = loadVectors<Mishap>('ipc-errors');

@@ -9,7 +9,7 @@ import { membersAt } from '../../../../src/node/observing/history.ts';
 import { dataRoutes } from '../../../../src/ports/ui/data-routes.ts';
 import type { ShownHistory } from '../../../../src/ports/ui/protocol.ts';
 import type { UiSources } from '../../../../src/ports/ui/ui-sources.ts';
-import { arrival, claim, fact } from '../../journal/facts.ts';
+import { arrival, claim, fact } from '../../../support/engine/facts.ts';
 import { failed, gossip, observer } from '../../journal/reasons.ts';
 
 function ask(facts: readonly Fact[], path: string, query: string, journalEntriesMax = 100) {

@@ -4,7 +4,7 @@ import { Picture } from '../../../../src/ports/ui/picture.ts';
 import type { PictureSources } from '../../../../src/ports/ui/picture.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
-import { arrival, fact } from '../../journal/facts.ts';
+import { arrival, fact } from '../../../support/engine/facts.ts';
 
 const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });

@@ -11,8 +11,8 @@ import { compareInstances } from '../../../../src/registry/comparison.ts';
 import { defineService } from '../../../../src/registry/define-service.ts';
 import { byRendezvous } from '../../../../src/registry/lookup/rendezvous.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
-import { FakeServer } from '../../backends/fake-backend.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 const keys = Array.from({ length: 200 }, (_, index) => `key-${index}`);
 

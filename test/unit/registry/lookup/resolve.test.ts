@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Coordinate } from '../../../../src/coordinates/coordinate.ts';
 import type { Registry, ResolveOptions } from '../../../../src/registry/api.ts';
 import { defineService } from '../../../../src/registry/define-service.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 /** The nodes whose instances of `log` are resolved, sorted. */
 function nodesOf(registry: Registry, options: ResolveOptions = {}): readonly string[] {

@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { ChangeSet, Registry, WatchOptions } from '../../../../src/registry/api.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
 import { recordOf } from '../../../support/fakes/service-record.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 interface Told {
   readonly lines: string[];

@@ -19,7 +19,7 @@ import { strategies } from '../../../../src/model/services/strategies.ts';
 import type { ServiceRecord } from '../../../../src/model/services/service.ts';
 import type { StandardSchema } from '../../../../src/node/messaging/payload-codec.ts';
 import { keptWarnings } from '../../../support/results/kept-log.ts';
-import { FakeNode, turn } from '../fake-node.ts';
+import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 const isNew = ({ meta }: ServiceInstance) => meta['version']!.startsWith('2');
 const namesOf = (instances: readonly { node: string }[]) =>

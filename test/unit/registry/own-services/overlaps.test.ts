@@ -7,9 +7,9 @@ import { FolkmootError } from '../../../../src/model/error.ts';
 import type { Registration } from '../../../../src/registry/api.ts';
 import { dualRegistry } from '../../../../src/registry/dual-registry.ts';
 import type { ServiceRegistry } from '../../../../src/registry/service-registry.ts';
-import { FakeServer } from '../../backends/fake-backend.ts';
-import { openOn } from '../../backends/mirror/side-by-side.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
+import { openOn } from '../../../support/fakes/side-by-side.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 const ttl = { name: 'ttl', id: 'beat', ttlMs: 500, initialStatus: 'passing' } as const;
 const named = (id: string) => ({ service: id, id, port: 2, checks: [ttl] });

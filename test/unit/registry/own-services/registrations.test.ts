@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { silentLogger } from '../../../../src/node/logger.ts';
 import type { DrainOptions, Registry, ServiceInstance } from '../../../../src/registry/api.ts';
-import { FakeNode, turn } from '../fake-node.ts';
+import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 function modesOf(registry: Registry): readonly (string | undefined)[] {
   return [...registry.registrations.values()].map(({ instance }) => instance?.mode);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { RegistrarRequest } from '../../../../src/checks/registrar-protocol.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
-import { FakeNode, turn } from '../fake-node.ts';
+import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 describe('when the thread is lost', () => {
   it('sends all services to the new registrar, with their last check results', async () => {

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import type { Disk } from '../../../property/registry/disk-fleet.ts';
+import type { Disk } from '../../../support/partitions/disk-fleet.ts';
 import { play } from './scene.ts';
 import { all, site } from './site.ts';
 

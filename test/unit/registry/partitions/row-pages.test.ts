@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { encodePage } from '../../../../src/registry/partitions/row-codec.ts';
 import type { Page, PublishedRow } from '../../../../src/registry/partitions/row-codec.ts';
 import { RowPages } from '../../../../src/registry/partitions/row-pages.ts';
-import { Time } from './world.ts';
+import { Time } from '../../../support/partitions/partitions-fixture.ts';
 
 const bytesMax = 1_200;
 

@@ -2,8 +2,8 @@
 
 import { expect } from 'vitest';
 
-import { DiskFleet } from '../../../property/registry/disk-fleet.ts';
-import type { Disk, FleetOptions } from '../../../property/registry/disk-fleet.ts';
+import { DiskFleet } from '../../../support/partitions/disk-fleet.ts';
+import type { Disk, FleetOptions } from '../../../support/partitions/disk-fleet.ts';
 
 export const all = [0, 1];
 const keyOf = (name: string): string => JSON.stringify([name, 'log']);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 
 import { lifetimeOf } from '../../../../src/registry/serving/lifetime.ts';
-import { FakeServer } from '../../backends/fake-backend.ts';
-import { openOn } from '../../backends/mirror/side-by-side.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
+import { openOn } from '../../../support/fakes/side-by-side.ts';
 
 it('a registry on a backend tells `serve` the address at which it offers a service', async () => {
   await using registry = await openOn(new FakeServer(), 'a');

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { internalsOf } from '../../../../src/node/internals.ts';
-import { FakeNode, turn } from '../fake-node.ts';
+import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 /** A node beside `a`, of which the engine has two changes that the main thread has not got yet. */
 function behind(): FakeNode {

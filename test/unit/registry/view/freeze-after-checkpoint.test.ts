@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 
 import { MemberView } from '../../../../src/streams/member-view.ts';
-import { Walk } from '../../../property/machines/walk.ts';
-import type { Stimulus } from '../../../property/machines/walk.ts';
-import { FakeNode } from '../fake-node.ts';
+import { Walk } from '../../../support/engine/walk.ts';
+import type { Stimulus } from '../../../support/engine/walk.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 it('a mass failure freezes the registry if the suspicions came in a checkpoint', async () => {
   const names = ['a', 'b', 'c', 'd'];

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Cause } from '../../../../src/model/members/fact.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
 import { recordOf } from '../../../support/fakes/service-record.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 const gone: Cause = { kind: 'process-gone', witnesses: ['self'], checkedForMs: 150 };
 const told: Cause = { kind: 'gossip', via: '10.0.0.2:7946' };

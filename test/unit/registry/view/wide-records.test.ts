@@ -6,7 +6,7 @@ import { nodeRecordId, nodeRecordService } from '../../../../src/model/services/
 import type { ServiceRegistry } from '../../../../src/registry/service-registry.ts';
 import { encodeServiceRecord } from '../../../../src/wire/service-record.ts';
 import { recordOf } from '../../../support/fakes/service-record.ts';
-import { FakeNode } from '../fake-node.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 async function opened() {
   const node = new FakeNode();

@@ -24,7 +24,7 @@ import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
 import { encodeHeader } from '../../../../src/ports/rpc/messages.ts';
 import { systemClock } from '../../../../src/registry/clock.ts';
 import { answerTimeout } from '../../../../src/system/time/answer-timeout.ts';
-import { FakeServer } from '../../backends/fake-backend.ts';
+import { FakeServer } from '../../../support/fakes/fake-backend.ts';
 
 const { signal } = new AbortController();
 const settings = { log: silentLogger, connectTimeoutMs: 10_000 };

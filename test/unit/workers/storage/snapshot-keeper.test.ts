@@ -12,8 +12,8 @@ import {
 } from '../../../../src/workers/storage/snapshot-keeper.ts';
 import type { SnapshotKeeperOptions } from '../../../../src/workers/storage/snapshot-keeper.ts';
 import { rejection } from '../../node/fake-runtime.ts';
-import { MemoryDisk } from '../../snapshot/memory-disk.ts';
-import { at, joined, path, quiet, replayed } from '../../snapshot/world.ts';
+import { MemoryDisk } from '../../../support/snapshot/memory-disk.ts';
+import { at, joined, path, quiet, replayed } from '../../../support/snapshot/snapshot-fixture.ts';
 
 const remembered = [
   'alive: self 127.0.0.1:1',

@@ -14,8 +14,8 @@ import { commands, queryRecord, userEventRecord } from '../../../../../src/ports
 import { freePort } from '../../../../support/machine/ports.ts';
 import { waitFor } from '../../../../support/results/wait-for.ts';
 import { FakeAgent } from '../fake-agent.ts';
-import { readClient } from '../transcript.ts';
-import type { Asked } from '../transcript.ts';
+import { readClient } from '../../../../support/wire/rpc-transcript.ts';
+import type { Asked } from '../../../../support/wire/rpc-transcript.ts';
 
 /** An agent that answers each request by what `answer` makes of it; `undefined`: nothing. */
 function answering(answer: (asked: Asked, socket: Socket) => Uint8Array | undefined) {

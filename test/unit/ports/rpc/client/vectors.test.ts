@@ -16,10 +16,10 @@ import { connectRpc } from '../../../../../src/ports/rpc/client/rpc-client.ts';
 import type { RpcClient } from '../../../../../src/ports/rpc/client/rpc-client.ts';
 import type { LogLevel } from '../../../../../src/ports/rpc/log-level.ts';
 import { waitFor } from '../../../../support/results/wait-for.ts';
-import { fromHex, loadVectors, toHex } from '../../../wire/vectors.ts';
+import { fromHex, loadVectors, toHex } from '../../../../support/wire/vectors.ts';
 import { FakeAgent } from '../fake-agent.ts';
-import { bytesFrom, readAgent, readClient } from '../transcript.ts';
-import type { Asked, Chunk, Transcript } from '../transcript.ts';
+import { bytesFrom, readAgent, readClient } from '../../../../support/wire/rpc-transcript.ts';
+import type { Asked, Chunk, Transcript } from '../../../../support/wire/rpc-transcript.ts';
 
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 

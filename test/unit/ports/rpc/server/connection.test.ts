@@ -18,7 +18,7 @@ import { BufferBudget } from '../../../../../src/ports/rpc/server/buffer-budget.
 import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { StatsCache } from '../../../../../src/ports/rpc/server/stats-cache.ts';
 import { waitFor } from '../../../../support/results/wait-for.ts';
-import { namedMember, ScriptedBackend } from '../scripted-backend.ts';
+import { namedMember, ScriptedBackend } from '../../../../support/fakes/scripted-backend.ts';
 
 class FakeSocket extends Duplex {
   /** The buffers of each system call. */

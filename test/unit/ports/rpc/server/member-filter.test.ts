@@ -7,7 +7,7 @@ import { commands } from '../../../../../src/ports/rpc/protocol.ts';
 import type { Exchange } from '../../../../../src/ports/rpc/server/exchange.ts';
 import { handlers } from '../../../../../src/ports/rpc/server/handlers.ts';
 import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.ts';
-import { namedMember } from '../scripted-backend.ts';
+import { namedMember } from '../../../../support/fakes/scripted-backend.ts';
 
 const none = { Name: '', Status: '', Tags: null };
 const tags = (count: number): ReadonlyMap<string, string> =>

@@ -12,8 +12,8 @@ import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.
 import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../../../src/streams/member-view.ts';
 import { cases } from '../../../../support/runner/cases.ts';
-import { Walk, histories } from '../../../../property/machines/walk.ts';
-import { ScriptedBackend } from '../scripted-backend.ts';
+import { Walk, histories } from '../../../../support/engine/walk.ts';
+import { ScriptedBackend } from '../../../../support/fakes/scripted-backend.ts';
 
 /** As a node is: its view, and the number of its last fact. */
 class ViewBackend extends ScriptedBackend {

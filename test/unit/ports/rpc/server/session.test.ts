@@ -16,11 +16,11 @@ import type { CommandName, RequestOf } from '../../../../../src/ports/rpc/protoc
 import type { AgentEvent } from '../../../../../src/ports/rpc/backend.ts';
 import { rpcLimits } from '../../../../../src/ports/rpc/limits.ts';
 import { waitFor } from '../../../../support/results/wait-for.ts';
-import { Conversation } from '../conversation.ts';
-import type { ConversationOptions } from '../conversation.ts';
-import { ScriptedBackend, namedMember } from '../scripted-backend.ts';
-import { plain, readAgent, valuesOf } from '../transcript.ts';
-import type { Asked } from '../transcript.ts';
+import { Conversation } from '../../../../support/wire/rpc-conversation.ts';
+import type { ConversationOptions } from '../../../../support/wire/rpc-conversation.ts';
+import { ScriptedBackend, namedMember } from '../../../../support/fakes/scripted-backend.ts';
+import { plain, readAgent, valuesOf } from '../../../../support/wire/rpc-transcript.ts';
+import type { Asked } from '../../../../support/wire/rpc-transcript.ts';
 
 /** A client by hand: what it asks is encoded, what it is answered decoded. */
 class Caller {

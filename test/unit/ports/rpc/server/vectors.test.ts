@@ -11,11 +11,22 @@ import type {
   RpcCoordinate,
   StreamRecord,
 } from '../../../../../src/ports/rpc/protocol.ts';
-import { fromHex, loadVectors } from '../../../wire/vectors.ts';
-import { Conversation } from '../conversation.ts';
-import { ScriptedBackend, scriptedMember } from '../scripted-backend.ts';
-import { bytesFrom, readAgent, readClient, valuesOf } from '../transcript.ts';
-import type { Asked, Chunk, Mishap, Sent, Transcript } from '../transcript.ts';
+import { fromHex, loadVectors } from '../../../../support/wire/vectors.ts';
+import { Conversation } from '../../../../support/wire/rpc-conversation.ts';
+import { ScriptedBackend, scriptedMember } from '../../../../support/fakes/scripted-backend.ts';
+import {
+  bytesFrom,
+  readAgent,
+  readClient,
+  valuesOf,
+} from '../../../../support/wire/rpc-transcript.ts';
+import type {
+  Asked,
+  Chunk,
+  Mishap,
+  Sent,
+  Transcript,
+} from '../../../../support/wire/rpc-transcript.ts';
 
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 const mishaps = loadVectors<Mishap>('ipc-errors');

@@ -11,11 +11,11 @@ import {
   responseHeader,
   streamRecord,
   userEventRecord,
-} from '../../../../src/ports/rpc/protocol.ts';
-import { decodeValue, encodeValues, valueOf } from '../../../../src/ports/rpc/messages.ts';
-import type { ValueShape } from '../../../../src/wire/shape.ts';
-import { ValueReader } from '../../../../src/ports/rpc/value-reader.ts';
-import { fromHex, outcome, toHex } from '../../wire/vectors.ts';
+} from '../../../src/ports/rpc/protocol.ts';
+import { decodeValue, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import type { ValueShape } from '../../../src/wire/shape.ts';
+import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
+import { fromHex, outcome, toHex } from './vectors.ts';
 
 export interface Chunk {
   readonly from: 'client' | 'agent';

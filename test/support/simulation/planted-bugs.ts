@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { connect, createServer } from 'node:net';
 
-import type { FolkmootNode } from '../../src/index.ts';
-import type { ScheduleConstraints } from '../../src/testing/fast-check.ts';
-import { startCluster } from '../../src/testing/index.ts';
-import type { Schedule, ServerCode, TestCluster } from '../../src/testing/index.ts';
+import type { FolkmootNode } from '../../../src/index.ts';
+import type { ScheduleConstraints } from '../../../src/testing/fast-check.ts';
+import { startCluster } from '../../../src/testing/index.ts';
+import type { Schedule, ServerCode, TestCluster } from '../../../src/testing/index.ts';
 
 export interface PlantedBug {
   readonly name: string;

@@ -1,7 +1,7 @@
-/** The words in which the stories of this folder are told. */
+/** The words in which the scenarios of `test/sim` are written. */
 
-import { runScenario } from '../../src/testing/index.ts';
-import type { Operation, Scenario, SimulationOptions } from '../../src/testing/index.ts';
+import { runScenario } from '../../../src/testing/index.ts';
+import type { Operation, Scenario, SimulationOptions } from '../../../src/testing/index.ts';
 import { seeds } from './to-survive.ts';
 
 export const minuteMs = 60_000;

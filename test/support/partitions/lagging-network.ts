@@ -1,7 +1,7 @@
 /** Passes the records of servers on, as gossip does: late, not across a cut, and with a suspicion before each failure. */
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import type { Server, Time } from '../../unit/registry/partitions/world.ts';
+import type { Server, Time } from './partitions-fixture.ts';
 
 interface Reader {
   readonly server: Server;

@@ -8,12 +8,12 @@ import { promisify } from 'node:util';
 
 import type { FolkmootNode, NodeLogger, NodeOptions } from 'folkmoot';
 
-import { Child } from '../../support/processes/child.ts';
-import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
-import { waitFor } from '../../support/results/wait-for.ts';
-import { replayed } from '../../unit/snapshot/world.ts';
-import type { PlainState } from '../../unit/snapshot/world.ts';
-import { quick } from './embedded.ts';
+import { Child } from '../processes/child.ts';
+import { makeFolder, removeFolder } from '../machine/temporary-folder.ts';
+import { waitFor } from '../results/wait-for.ts';
+import { replayed } from './snapshot-fixture.ts';
+import type { PlainState } from './snapshot-fixture.ts';
+import { quick } from '../nodes/embedded.ts';
 
 const run = promisify(execFile);
 
@@ -80,7 +80,7 @@ export function listening(): { readonly notes: readonly string[]; readonly logge
   return { notes, logger: { debug: () => undefined, info: keep, warn: keep, error: keep } };
 }
 
-const killer = fileURLToPath(new URL('../../support/faults/worker-killer.cjs', import.meta.url));
+const killer = fileURLToPath(new URL('../faults/worker-killer.cjs', import.meta.url));
 const program = fileURLToPath(new URL('snapshot-program.mjs', import.meta.url));
 
 export interface ProgramOptions {

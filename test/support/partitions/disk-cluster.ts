@@ -2,9 +2,9 @@
 
 import { expect } from 'vitest';
 
-import { createRegistry, partitionStatusOf } from '../../src/registry/index.ts';
-import type { OwnOptions, PartitionStatus, ServiceOptions } from '../../src/registry/index.ts';
-import { startCluster } from '../../src/testing/index.ts';
+import { createRegistry, partitionStatusOf } from '../../../src/registry/index.ts';
+import type { OwnOptions, PartitionStatus, ServiceOptions } from '../../../src/registry/index.ts';
+import { startCluster } from '../../../src/testing/index.ts';
 import { nodeOf } from './partitioned-cluster.ts';
 
 export interface DiskSetting {

@@ -2,10 +2,10 @@
 
 import { expect } from 'vitest';
 
-import type { FolkmootNode } from '../../src/index.ts';
-import { createRegistry } from '../../src/registry/index.ts';
-import type { OwnOptions, PartitionsOptions, ServiceOptions } from '../../src/registry/index.ts';
-import { startCluster } from '../../src/testing/index.ts';
+import type { FolkmootNode } from '../../../src/index.ts';
+import { createRegistry } from '../../../src/registry/index.ts';
+import type { OwnOptions, PartitionsOptions, ServiceOptions } from '../../../src/registry/index.ts';
+import { startCluster } from '../../../src/testing/index.ts';
 
 export interface Call {
   readonly server: string;

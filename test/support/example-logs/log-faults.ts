@@ -5,7 +5,7 @@ import type { Arbitrary } from 'fast-check';
 
 import { schedules } from '../../../src/testing/fast-check.ts';
 import type { Fault } from '../../../src/testing/index.ts';
-import { waits } from '../../support/runner/waits.ts';
+import { waits } from '../runner/waits.ts';
 
 /** `server` and `order` count the servers that exist at that moment. */
 export type DiskFault =

@@ -1,13 +1,13 @@
 /** The command line against a Folkmoot RPC server with a backend that is told what to answer. */
 
-import type { Terminal } from '../../../../src/agent/commands/command-context.ts';
-import { runProgram } from '../../../../src/agent/program.ts';
-import type { ProgramHost } from '../../../../src/agent/program-host.ts';
-import { formatAddress } from '../../../../src/model/addresses/address.ts';
-import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
-import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
-import { RpcServer } from '../../../../src/ports/rpc/server/rpc-server.ts';
-import { ScriptedBackend } from '../../ports/rpc/scripted-backend.ts';
+import type { Terminal } from '../../../src/agent/commands/command-context.ts';
+import { runProgram } from '../../../src/agent/program.ts';
+import type { ProgramHost } from '../../../src/agent/program-host.ts';
+import { formatAddress } from '../../../src/model/addresses/address.ts';
+import { connectRpc } from '../../../src/ports/rpc/client/rpc-client.ts';
+import type { RpcExtensions } from '../../../src/ports/rpc/server/extensions.ts';
+import { RpcServer } from '../../../src/ports/rpc/server/rpc-server.ts';
+import { ScriptedBackend } from '../fakes/scripted-backend.ts';
 
 export interface Run {
   readonly exitCode: number;

@@ -1,8 +1,8 @@
 /** `expect(scenario).toSurvive()`: the story comes out as told, under every seed. */
 
 import { expect } from 'vitest';
-import { SimulationError, runScenario } from '../../src/testing/index.ts';
-import type { Scenario, SimulationOptions } from '../../src/testing/index.ts';
+import { SimulationError, runScenario } from '../../../src/testing/index.ts';
+import type { Scenario, SimulationOptions } from '../../../src/testing/index.ts';
 
 /** The seeds that every story is told under. */
 export const seeds = [1, 2, 3];

@@ -1,7 +1,7 @@
 /** What happens to many members at once, and what has to hold. Each story throws if it does not. */
 
-import { createSimulation } from '../../src/testing/index.ts';
-import type { Simulation } from '../../src/testing/index.ts';
+import { createSimulation } from '../../../src/testing/index.ts';
+import type { Simulation } from '../../../src/testing/index.ts';
 
 /** Virtual milliseconds, by what took them. */
 export type Times = Readonly<Record<string, number>>;

@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server } from 'node:http';
 import type { Socket } from 'node:net';
 
-import { FakeRegistry, instanceAt } from '../../support/fakes/fake-registry.ts';
-import { freePort } from '../../support/machine/ports.ts';
+import { FakeRegistry, instanceAt } from '../fakes/fake-registry.ts';
+import { freePort } from '../machine/ports.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 
 export interface TestServer extends AsyncDisposable {

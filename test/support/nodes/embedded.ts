@@ -3,7 +3,7 @@
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { createNode, formatAddress, profiles } from 'folkmoot';
 
-import type { Observer, View } from '../../support/agents/view.ts';
+import type { Observer, View } from '../agents/view.ts';
 
 /** Fails within seconds, yet leaves room for a busy machine. */
 export const quick = {

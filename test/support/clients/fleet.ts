@@ -11,7 +11,7 @@ import { seededRandom } from '../../../src/utils/random.ts';
 import type { Random } from '../../../src/utils/random.ts';
 import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
-import { FakeNode } from '../registry/fake-node.ts';
+import { FakeNode } from '../fakes/fake-node.ts';
 
 export interface Scene {
   readonly seconds: number;

@@ -2,14 +2,14 @@
 
 import { of } from 'rxjs';
 
-import { EventCache } from '../../../../src/ports/rpc/server/event-cache.ts';
-import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
-import { MembersCache } from '../../../../src/ports/rpc/server/members-cache.ts';
-import { StatsCache } from '../../../../src/ports/rpc/server/stats-cache.ts';
-import { Session } from '../../../../src/ports/rpc/server/session.ts';
-import { rpcLimits } from '../../../../src/ports/rpc/limits.ts';
-import { ValueReader } from '../../../../src/ports/rpc/value-reader.ts';
-import type { RpcBackend } from '../../../../src/ports/rpc/backend.ts';
+import { EventCache } from '../../../src/ports/rpc/server/event-cache.ts';
+import type { RpcExtensions } from '../../../src/ports/rpc/server/extensions.ts';
+import { MembersCache } from '../../../src/ports/rpc/server/members-cache.ts';
+import { StatsCache } from '../../../src/ports/rpc/server/stats-cache.ts';
+import { Session } from '../../../src/ports/rpc/server/session.ts';
+import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
+import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
+import type { RpcBackend } from '../../../src/ports/rpc/backend.ts';
 
 export interface ConversationOptions {
   readonly authKey?: string;

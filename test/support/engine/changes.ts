@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import type { Member } from '../../../src/model/members/member.ts';
-import { addressOf, alive, crowd } from '../../unit/core/scene-messages.ts';
-import { Scene } from '../../unit/core/scene.ts';
+import { addressOf, alive, crowd } from './scene-messages.ts';
+import { Scene } from './scene.ts';
 
 const action = fc.record({
   name: fc.constantFrom('x', 'x', 'y'),

@@ -1,7 +1,7 @@
 /** A cluster of the simulator to which everything happens that can, one thing after the other. */
 
-import { seededRandom } from '../../src/utils/random.ts';
-import type { Simulation } from '../../src/testing/index.ts';
+import { seededRandom } from '../../../src/utils/random.ts';
+import type { Simulation } from '../../../src/testing/index.ts';
 
 /** When a process was dead; a new one of its name ended that. */
 export interface Death {

@@ -6,18 +6,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { BehaviorSubject, NEVER, scan } from 'rxjs';
 
-import type { FolkmootError } from '../../../../src/model/error.ts';
-import { partitionsMetaKey } from '../../../../src/model/services/partitions-meta.ts';
-import type { Registry, ServiceInstance } from '../../../../src/registry/api.ts';
-import { LocalRegistration } from '../../../../src/registry/own-services/local-registration.ts';
-import type { Attachment } from '../../../../src/registry/own-services/registration-types.ts';
-import type { PartitionsOptions } from '../../../../src/registry/partitions/api.ts';
-import { decodeClaim, encodeClaim } from '../../../../src/registry/partitions/claim.ts';
-import type { Claim } from '../../../../src/registry/partitions/claim.ts';
-import { authorOf, shortHashOf } from '../../../../src/registry/partitions/peers.ts';
-import { ServicePartitions } from '../../../../src/registry/partitions/service-partitions.ts';
-import { lifetimes } from '../../../../src/registry/serving/lifetime.ts';
-import type { RunningServer } from '../../../../src/registry/serving/lifetime.ts';
+import type { FolkmootError } from '../../../src/model/error.ts';
+import { partitionsMetaKey } from '../../../src/model/services/partitions-meta.ts';
+import type { Registry, ServiceInstance } from '../../../src/registry/api.ts';
+import { LocalRegistration } from '../../../src/registry/own-services/local-registration.ts';
+import type { Attachment } from '../../../src/registry/own-services/registration-types.ts';
+import type { PartitionsOptions } from '../../../src/registry/partitions/api.ts';
+import { decodeClaim, encodeClaim } from '../../../src/registry/partitions/claim.ts';
+import type { Claim } from '../../../src/registry/partitions/claim.ts';
+import { authorOf, shortHashOf } from '../../../src/registry/partitions/peers.ts';
+import { ServicePartitions } from '../../../src/registry/partitions/service-partitions.ts';
+import { lifetimes } from '../../../src/registry/serving/lifetime.ts';
+import type { RunningServer } from '../../../src/registry/serving/lifetime.ts';
 
 const first = new Set([0]);
 const traits: Record<string, readonly [Partial<ServiceInstance>, Partial<Claim>?]> = {

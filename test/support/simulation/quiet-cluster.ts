@@ -1,7 +1,7 @@
 /** A simulated cluster whose gossip has died down, and events in it. */
 
-import { createSimulation } from '../../src/testing/index.ts';
-import type { Simulation } from '../../src/testing/index.ts';
+import { createSimulation } from '../../../src/testing/index.ts';
+import type { Simulation } from '../../../src/testing/index.ts';
 
 const quietMs = 60_000;
 

@@ -13,7 +13,7 @@ import type { Members } from '../../../src/model/members/evolve.ts';
 import type { Cause, Fact, NodeDescription, NodeFact } from '../../../src/model/members/fact.ts';
 import type { Member } from '../../../src/model/members/member.ts';
 import { ownVersions } from '../../../src/model/members/versions.ts';
-import { memberEvents, nodeEvents } from '../../unit/machines/events.ts';
+import { memberEvents, nodeEvents } from './machine-events.ts';
 
 /** Something heard about a node, after `afterMs`. `role` is the tag that a claim of life carries. */
 export interface Stimulus {

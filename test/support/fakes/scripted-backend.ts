@@ -3,17 +3,17 @@
 import { Subject, from } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import type { Coordinate } from '../../../../src/coordinates/coordinate.ts';
-import { ipFromBytes } from '../../../../src/model/addresses/address.ts';
-import type { Member, MemberState } from '../../../../src/model/members/member.ts';
-import type { BackendKeyReport } from '../../../../src/ports/rpc/answers.ts';
+import type { Coordinate } from '../../../src/coordinates/coordinate.ts';
+import { ipFromBytes } from '../../../src/model/addresses/address.ts';
+import type { Member, MemberState } from '../../../src/model/members/member.ts';
+import type { BackendKeyReport } from '../../../src/ports/rpc/answers.ts';
 import type {
   AgentEvent,
   BackendAnswer,
   BackendQuery,
   RpcBackend,
-} from '../../../../src/ports/rpc/backend.ts';
-import type { RpcMember } from '../../../../src/ports/rpc/protocol.ts';
+} from '../../../src/ports/rpc/backend.ts';
+import type { RpcMember } from '../../../src/ports/rpc/protocol.ts';
 
 const noKeys: BackendKeyReport = {
   error: '',

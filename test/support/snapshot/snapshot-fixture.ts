@@ -10,7 +10,7 @@ import type { SnapshotFile, SnapshotFileOptions } from '../../../src/snapshot/sn
 import { openSnapshot } from '../../../src/snapshot/snapshot-file.ts';
 import type { SnapshotState } from '../../../src/snapshot/snapshot-replay.ts';
 import { decodeText, encodeText } from '../../../src/wire/text.ts';
-import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
+import { replaySnapshot } from '../results/replay-snapshot.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 export const text = {

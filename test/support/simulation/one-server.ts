@@ -1,6 +1,6 @@
-import { createRegistry } from '../../src/registry/index.ts';
-import type { Registry } from '../../src/registry/index.ts';
-import { startCluster } from '../../src/testing/index.ts';
+import { createRegistry } from '../../../src/registry/index.ts';
+import type { Registry } from '../../../src/registry/index.ts';
+import { startCluster } from '../../../src/testing/index.ts';
 
 /** Runs a program on a single simulated server. */
 export async function play(program: (registry: Registry) => Promise<void>): Promise<void> {

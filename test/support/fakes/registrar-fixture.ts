@@ -10,8 +10,8 @@ import type { CheckOutcome } from '../../../src/machines/index.ts';
 import { seededRandom } from '../../../src/utils/random.ts';
 import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { decodeServiceRecord } from '../../../src/wire/service-record.ts';
-import { ManualClock, settled } from '../../support/fakes/manual-clock.ts';
-import { recordOf } from '../../support/fakes/service-record.ts';
+import { ManualClock, settled } from './manual-clock.ts';
+import { recordOf } from './service-record.ts';
 
 export const good: CheckOutcome = { status: 'passing', output: 'ok' };
 export const bad: CheckOutcome = { status: 'critical', output: 'down' };

@@ -1,9 +1,9 @@
 /** Events and members for tests of what an agent does with them, and a log that is kept. */
 
-import type { Member } from '../../../../src/model/members/member.ts';
-import { ownVersions } from '../../../../src/model/members/versions.ts';
-import type { NodeLogger } from '../../../../src/node/logger.ts';
-import type { AgentEvent } from '../../../../src/ports/rpc/backend.ts';
+import type { Member } from '../../../src/model/members/member.ts';
+import { ownVersions } from '../../../src/model/members/versions.ts';
+import type { NodeLogger } from '../../../src/node/logger.ts';
+import type { AgentEvent } from '../../../src/ports/rpc/backend.ts';
 
 export function memberOf(options: {
   readonly name: string;
