@@ -12,7 +12,7 @@ const testsOfTools = [
   'test/interop/bench.test.ts',
   'test/interop/consul-differential.test.ts',
   'test/interop/stress.test.ts',
-  'test/sim/process-death.test.ts',
+  'test/sim/detection/process-death.test.ts',
   'test/unit/bench/report.test.ts',
 ];
 
