@@ -8,6 +8,7 @@ import type { Members } from '../../../src/model/members/evolve.ts';
 import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
+import type { HistoryOptions } from '../../../src/node/observing/history.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { Walk, histories } from '../../support/engine/walk.ts';
 
@@ -47,26 +48,56 @@ describe('the members that the journal reports for a given time', () => {
 });
 
 describe('a query of the history', () => {
-  it('returns exactly the stored facts that match, in order', async () => {
+  it('returns each stored fact once and in order, however it is split by names or kinds', async () => {
+    await fc.assert(
+      fc.property(histories, bounds, (history, journalEntriesMax) => {
+        const walk = new Walk(history);
+        const journal = journalOf(walk, journalEntriesMax);
+        const all = historyOf(journal);
+        expect(all.map(({ fact }) => fact)).toMatchObject(walk.facts.slice(-journalEntriesMax));
+        const byName = Map.groupBy(all, ({ fact }) => fact.name);
+        for (const name of ['a', 'b', 'c', 'nobody'])
+          expect(historyOf(journal, { name })).toEqual(byName.get(name) ?? []);
+        for (const [kind, entries] of Map.groupBy(all, ({ fact }) => fact.kind))
+          expect(historyOf(journal, { kinds: [kind] })).toEqual(entries);
+        expect(historyOf(journal, { kinds: walk.facts.map(({ kind }) => kind) })).toEqual(all);
+        expect(historyOf(journal, { kinds: [] })).toEqual([]);
+      }),
+      { numRuns: cases(200) },
+    );
+  });
+
+  it('begins with the facts of the given millisecond, and leaves out the earlier ones', async () => {
+    await fc.assert(
+      fc.property(histories, bounds, (history, journalEntriesMax) => {
+        const journal = journalOf(new Walk(history), journalEntriesMax);
+        let rest = historyOf(journal);
+        for (const [at, entries] of Map.groupBy(rest, ({ fact }) => fact.at)) {
+          expect(historyOf(journal, { since: at })).toEqual(rest);
+          rest = rest.slice(entries.length);
+          expect(historyOf(journal, { since: at + 1 })).toEqual(rest);
+        }
+      }),
+      { numRuns: cases(200) },
+    );
+  });
+
+  it('with several filters returns the facts that each of them returns alone', async () => {
     await fc.assert(
       fc.property(
         histories,
         bounds,
         fc.option(fc.constantFrom('a', 'b', 'nobody'), { nil: undefined }),
-        fc.option(fc.integer({ min: 0, max: 30_000 }), { nil: undefined }),
-        (history, journalEntriesMax, name, offset) => {
+        fc.option(fc.integer({ min: 1_000_000, max: 1_030_000 }), { nil: undefined }),
+        (history, journalEntriesMax, name, since) => {
           const journal = journalOf(new Walk(history), journalEntriesMax);
-          const since = offset === undefined ? undefined : 1_000_000 + offset;
+          const found = (options: HistoryOptions) => new Set(historyOf(journal, options));
           const kinds = ['node-joined', 'member-failed'] as const;
-          const wanted = journal.entries.filter(
-            ({ fact }) =>
-              (name === undefined || fact.name === name) &&
-              (since === undefined || fact.at >= since),
-          );
-          expect(historyOf(journal, { name, since })).toEqual(wanted);
-          expect(historyOf(journal, { name, since, kinds })).toEqual(
-            wanted.filter(({ fact }) => kinds.some((kind) => kind === fact.kind)),
-          );
+          const common = found({ name }).intersection(found({ since }));
+          expect(historyOf(journal, { name, since })).toEqual([...common]);
+          expect(historyOf(journal, { name, since, kinds })).toEqual([
+            ...common.intersection(found({ kinds })),
+          ]);
         },
       ),
       { numRuns: cases(200) },

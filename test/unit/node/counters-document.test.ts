@@ -1,6 +1,6 @@
-/** The counters that OBSERVING.md names exist. */
+/** The counters that OBSERVING.md names exist in the place that it gives. */
 
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -22,24 +22,28 @@ function tableOf(head: string): readonly (readonly string[])[] {
   return rows.map(([, ...cells]) => cells);
 }
 
-function sourcesOf(...folders: readonly string[]): readonly string[] {
-  return folders.flatMap((folder) =>
-    globSync('**/*.ts', { cwd: join(root, 'src', folder) }).map((path) =>
-      readFileSync(join(root, 'src', folder, path), 'utf8'),
-    ),
-  );
+/** The interfaces that describe each place of the table, as a file in `src` and a name. */
+const interfacesOf: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
+  'stats()': [
+    ['workers/runtime.ts', 'RuntimeStats'],
+    ['core/engine-stats.ts', 'EngineStats'],
+  ],
+  'stats().catalogue': [['catalogue/view.ts', 'CatalogueStats']],
+  'RPC server': [['ports/rpc/server/rpc-server.ts', 'RpcServerStats']],
+  mDNS: [['seeds/mdns/mdns.ts', 'MdnsStats']],
+};
+
+function numberFieldsOf(path: string, name: string): readonly string[] {
+  const source = readFileSync(join(root, 'src', path), 'utf8');
+  const [body = ''] = new RegExp(`^export interface ${name} .*?^}`, 'ms').exec(source) ?? [];
+  return body.match(/(?<=^ {2}readonly )\w+(?=: number;)/gm) ?? [];
 }
 
-function wordsIn(texts: readonly string[], pattern: RegExp): ReadonlySet<string> {
-  return new Set(
-    texts.flatMap((text) => [...text.matchAll(pattern)].map(([, word]) => word ?? '')),
-  );
-}
-
-it('each counter that OBSERVING.md lists exists in the source', () => {
-  const counters = wordsIn(
-    sourcesOf('core', 'catalogue', 'workers', 'ports/rpc', 'agent', 'seeds'),
-    /readonly (\w+): number;/g,
-  );
-  for (const [counter = ''] of tableOf('counter')) expect(counters).toContain(counter);
+it('each counter that OBSERVING.md lists is a field of the statistics that its row names', () => {
+  const rows = tableOf('counter');
+  expect(new Set(rows.map(([, place]) => place))).toEqual(new Set(Object.keys(interfacesOf)));
+  for (const [counter = '', place = ''] of rows) {
+    const fields = interfacesOf[place]?.flatMap(([path, name]) => numberFieldsOf(path, name));
+    expect(fields, `the fields of ${place}`).toContain(counter);
+  }
 });
