@@ -113,14 +113,14 @@ export interface Backend {
   remove(entry: Entry, signal: AbortSignal): Promise<void>;
   /**
    * Renews the lease of entries that were written before. Returns the entries that the server has lost, so that the
-   * caller writes them again. Without `demandLeader`, this method must reach the server even if `entries` is empty.
+   * caller writes them again. Without `requireLeader`, this method must reach the server even if `entries` is empty.
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
    * Rejects if the cluster of servers has no leader. The connection then counts as lost. Only a backend whose renewals
    * and writes succeed without a leader, such as a Consul agent, needs this method. It is called after each renewal.
    */
-  demandLeader?(signal: AbortSignal): Promise<void>;
+  requireLeader?(signal: AbortSignal): Promise<void>;
   /**
    * Repairs this registry's entries on the server. Deletes the entries that are not in `wanted`. Returns the missing or
    * wrong entries, so that the caller writes them again. Ignores entries from a newer process with the same name.

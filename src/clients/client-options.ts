@@ -212,7 +212,7 @@ export function resolveRankingOptions(options: ClientOptions): RankingOptions {
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
-export function demandRegistry<Method extends keyof Registry, T extends Pick<Registry, Method>>(
+export function requireRegistry<Method extends keyof Registry, T extends Pick<Registry, Method>>(
   registry: T,
   method: Method,
 ): T {

@@ -71,7 +71,7 @@ export class Lifecycle {
    *
    * @throws FolkmootError the error that ended the node, or `ERR_STATE`.
    */
-  demandAlive(command: string): void {
+  assertAlive(command: string): void {
     if (this.state === 'alive' || this.state === 'restarting') return;
     throw this.refusal(command);
   }

@@ -32,10 +32,10 @@ export class PendingCommands {
   async admit(what: string, signal: AbortSignal | undefined): Promise<void> {
     const lifecycle = this.#lifecycle;
     admitSignal(signal);
-    lifecycle.demandAlive(what);
+    lifecycle.assertAlive(what);
     if (lifecycle.state === 'alive') return;
     await abortable(lifecycle.settled(), signal);
-    lifecycle.demandAlive(what);
+    lifecycle.assertAlive(what);
   }
 
   /** Sends a command to the engine, and keeps the process alive until the engine has answered. */

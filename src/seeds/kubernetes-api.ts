@@ -60,7 +60,7 @@ export async function* listPods(
   }: { readonly environment: PodEnvironment; readonly retryAfter: RetryAfter },
   signal: AbortSignal,
 ): AsyncGenerator<Pod> {
-  retryAfter.demandOver('the Kubernetes API server');
+  retryAfter.assertOver('the Kubernetes API server');
   // Read the token again for every look-up, because the kubelet rotates it.
   const access = await accessOf(environment);
   const namespace = query.namespace ?? (await accountFile(environment, 'namespace'));

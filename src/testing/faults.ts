@@ -53,7 +53,7 @@ export class Faults {
     refuseUnknown('', options, ['protocol', 'isOneWay']);
     const protocol = options.protocol ?? 'all';
     const isOneWay = options.isOneWay === true;
-    for (const ids of [from, to]) demandList(ids);
+    for (const ids of [from, to]) assertList(ids);
     this.#addRule(from, to, protocol, { isBlocked: true });
     if (!isOneWay) this.#addRule(to, from, protocol, { isBlocked: true });
     this.#report({ kind: 'cut', from, to, protocol, isOneWay });
@@ -102,7 +102,7 @@ export class Faults {
    * Throws `ERR_OPTION` for an unknown name or option.
    */
   reset(ids: readonly string[], options: ResetOptions = {}): void {
-    demandList(ids);
+    assertList(ids);
     refuseUnknown('', options, ['after']);
     const { after } = options;
     if (after !== undefined && !['send', 'read'].includes(after)) {
@@ -212,7 +212,7 @@ export class Faults {
   }
 }
 
-function demandList(ids: readonly string[]): void {
+function assertList(ids: readonly string[]): void {
   if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
 }
 

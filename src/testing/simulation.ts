@@ -382,7 +382,7 @@ export class Simulation {
    * other modes keep far fewer lines. Throws `ERR_STATE` with `trace: 'off'`.
    */
   traceLines(): readonly string[] {
-    this.#cluster.trace.demandOn();
+    this.#cluster.trace.assertOn();
     return this.#cluster.trace.lines();
   }
 

@@ -19,7 +19,7 @@ import type { CommandContext } from './command-context.ts';
 import { compareText } from './compare-view.ts';
 import {
   booleanOption,
-  demandFormat,
+  requireFormat,
   durationMs,
   formatOption,
   optionWithDefault,
@@ -27,7 +27,7 @@ import {
 import { json, ownFailure } from './own.ts';
 import { printable } from './printable.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
-import { demandSides, openSides, sideOptions } from './sides.ts';
+import { requireSides, openSides, sideOptions } from './sides.ts';
 import type { SideFlags } from './sides.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
@@ -62,9 +62,9 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
   ],
   isRemote: true,
   run: async (context, { flags }) => {
-    const isJson = demandFormat(flags.format) === 'json';
+    const isJson = requireFormat(flags.format) === 'json';
     const settleMs = durationMs('settle', flags.settle);
-    const urls = demandSides(flags);
+    const urls = requireSides(flags);
     const names = { from: withoutLogin(urls.from), to: withoutLogin(urls.to) };
     try {
       await using sides = await openSides(context, urls, flags.service);

@@ -4,7 +4,7 @@ import { styleText } from 'node:util';
 
 import type { Examination, Finding } from '../../diagnostics/doctor/examination.ts';
 import type { CommandContext } from './command-context.ts';
-import { demandFormat, formatOption, optionWithDefault, wholeNumber } from './flags.ts';
+import { requireFormat, formatOption, optionWithDefault, wholeNumber } from './flags.ts';
 import { askOwn, json } from './own.ts';
 import { printable } from './printable.ts';
 import { showProgress } from './progress.ts';
@@ -36,7 +36,7 @@ export const doctorSubcommand: SubcommandSpec<DoctorFlags> = {
   ],
   isRemote: true,
   run: async (context, { flags }) => {
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     const body = { peers: wholeNumber('peers', flags.peers) };
     using progress = showProgress(context, 'asking members to dial back');
     return await askOwn(context, ['folkmoot-doctor', body], (answer) => {

@@ -21,13 +21,13 @@ export function optionWithDefault(flags: string, description: string, initial: s
   return new Option(flags, description).default(initial, initial);
 }
 
-/** The flag `-format`. Subcommands validate its value with {@link demandFormat}. */
+/** The flag `-format`. Subcommands validate its value with {@link requireFormat}. */
 export function formatOption(): Option {
   return optionWithDefault('--format <format>', 'output format: text or json', 'text');
 }
 
 /** Validates the value of `-format`. If the format is unknown, throws `ERR_OPTION` with Serf's message. */
-export function demandFormat(format: string): 'text' | 'json' {
+export function requireFormat(format: string): 'text' | 'json' {
   if (format === 'text' || format === 'json') return format;
   const text = `Encoding error: Invalid output format ${JSON.stringify(format)}: give text or json`;
   throw badFlag(text, format);

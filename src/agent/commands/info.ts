@@ -2,7 +2,7 @@
 
 import type { RefusalsAnswer } from '../../ports/rpc/extensions/refusals-command.ts';
 import type { CommandContext } from './command-context.ts';
-import { booleanOption, demandFormat, formatOption } from './flags.ts';
+import { booleanOption, requireFormat, formatOption } from './flags.ts';
 import { goJson, sorted } from './go-json.ts';
 import { askOwn } from './own.ts';
 import { shownOn } from './printable.ts';
@@ -31,7 +31,7 @@ export const infoSubcommand: SubcommandSpec<InfoFlags> = {
   ],
   isRemote: true,
   run: async (context, { flags }) => {
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     if (flags.refused) {
       return askOwn(context, ['folkmoot-refusals', {}], (answer) =>
         show(context, refusals(answer as RefusalsAnswer), format),

@@ -11,7 +11,7 @@ import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-comman
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
-import { booleanOption, demandFormat, formatOption } from './flags.ts';
+import { booleanOption, requireFormat, formatOption } from './flags.ts';
 import { fetchTroubles } from './instances-checks.ts';
 import { historyText } from './instances-history.ts';
 import { instancesText } from './instances-view.ts';
@@ -57,7 +57,7 @@ export const instancesSubcommand: SubcommandSpec<InstancesFlags> = {
     const [service = '', ...more] = positionals;
     if (service === '') return misuse(context, 'instances', 'A service must be named.');
     if (more.length > 0) return misuse(context, 'instances', 'One service at a time.');
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     const show = flags.history ? showHistory : showInstances;
     return withAgent(context, { isOwn: true }, (client) =>
       show(context, client, { service, format }).catch((error) => ownFailure(context, error)),

@@ -8,7 +8,7 @@ import type { CommandContext } from './command-context.ts';
 import {
   booleanOption,
   checkExpressions,
-  demandFormat,
+  requireFormat,
   formatOption,
   matchesAny,
   repeated,
@@ -54,7 +54,7 @@ export const membersSubcommand: SubcommandSpec<MembersFlags> = {
   isRemote: true,
   run: async (context, { flags }) => {
     const filter = memberFilter(context, flags);
-    demandFormat(flags.format);
+    requireFormat(flags.format);
     const options = { handlesInterrupt: flags.watch, failure: 'Error retrieving members' };
     return withAgent(context, options, (client) => list(context, client, flags, filter));
   },

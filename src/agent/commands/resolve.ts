@@ -6,7 +6,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { strategies } from '../../model/services/strategies.ts';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import { nameKey } from '../../model/services/service.ts';
-import { demandFormat, formatOption } from './flags.ts';
+import { requireFormat, formatOption } from './flags.ts';
 import { askOwn, json, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { fail, misuse } from './subcommand.ts';
@@ -54,7 +54,7 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
     const [service, ...more] = positionals;
     if (service === undefined) return misuse(context, 'resolve', 'A service must be named.');
     if (more.length > 0) return misuse(context, 'resolve', 'One service at a time.');
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     const { near, key, strategy } = flags;
     const body = {
       service,

@@ -3,7 +3,7 @@
 import type { ServiceSummary } from '../../registry/api.ts';
 import { columns } from './columns.ts';
 import type { CommandContext } from './command-context.ts';
-import { demandFormat, formatOption } from './flags.ts';
+import { requireFormat, formatOption } from './flags.ts';
 import { byBytes } from './go-json.ts';
 import { askOwn, json } from './own.ts';
 import { printable } from './printable.ts';
@@ -25,7 +25,7 @@ export const servicesSubcommand: SubcommandSpec<{ readonly format: string }> = {
   options: [formatOption()],
   isRemote: true,
   run: async (context, { flags }) => {
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     return askOwn(context, ['folkmoot-services', null], (answer) => {
       const unordered = answer as readonly ServiceSummary[]; // The cast is safe: the agent sends this type.
       const services = unordered.toSorted((a, b) => byBytes(a.service, b.service));

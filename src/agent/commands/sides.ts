@@ -29,7 +29,7 @@ export function sideOptions(): Option[] {
 }
 
 /** @throws FolkmootError `ERR_OPTION` */
-export function demandSides({ from, to }: SideFlags): Both<string> {
+export function requireSides({ from, to }: SideFlags): Both<string> {
   if (from === undefined || to === undefined) {
     throw badFlag('Give both: -from=gossip -to=consul://127.0.0.1:8500', '');
   }

@@ -8,7 +8,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import type { WatchRecord } from '../../ports/rpc/extensions/registry-commands.ts';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import type { CommandContext } from './command-context.ts';
-import { demandFormat, durationMs, formatOption, optionWithDefault } from './flags.ts';
+import { requireFormat, durationMs, formatOption, optionWithDefault } from './flags.ts';
 import { ownFailure, selectionBody, selectionOptions } from './own.ts';
 import type { SelectionFlags } from './own.ts';
 import { printable } from './printable.ts';
@@ -50,7 +50,7 @@ export const watchSubcommand: SubcommandSpec<WatchFlags> = {
     const [service, ...more] = positionals;
     if (service === undefined) return misuse(context, 'watch', 'A service must be named.');
     if (more.length > 0) return misuse(context, 'watch', 'One service at a time.');
-    const show = demandFormat(flags.format) === 'json' ? jsonLine : textLines;
+    const show = requireFormat(flags.format) === 'json' ? jsonLine : textLines;
     const settleMs = durationMs('settle', flags.settle);
     const body = { service, ...selectionBody(flags), settleMs };
     return withAgent(context, { handlesInterrupt: true, isOwn: true }, (client) =>

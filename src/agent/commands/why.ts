@@ -4,7 +4,7 @@ import { nearestText } from '../../options/known-options.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
 import type { Terminal } from './command-context.ts';
-import { demandFormat, formatOption } from './flags.ts';
+import { requireFormat, formatOption } from './flags.ts';
 import { askOwn, json } from './own.ts';
 import { printable, printableLines } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
@@ -27,7 +27,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     const [name, ...more] = positionals;
     if (name === undefined) return misuse(context, 'why', 'A member must be named.');
     if (more.length > 0) return misuse(context, 'why', 'One member at a time.');
-    const format = demandFormat(flags.format);
+    const format = requireFormat(flags.format);
     return askOwn(context, ['folkmoot-why', { name }], async (answer, client) => {
       const { text, ...reasons } = answer as WhyAnswer; // The cast is safe: the agent sends this type.
       const lines = printableText(text, reasons);

@@ -11,7 +11,7 @@ import {
 } from '../../registry/options/service-options.ts';
 import type { ResolvedService, ServiceSetting } from '../../registry/options/service-options.ts';
 import { CheckIds } from '../../registry/options/check-ids.ts';
-import { demandWithin } from '../../registry/options/service-values.ts';
+import { assertWithin } from '../../registry/options/service-values.ts';
 import { configError } from './config-error.ts';
 import { configKeys, keyNaming } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
@@ -105,7 +105,7 @@ function conflictAmong(all: readonly Judged[], setting: ServiceSetting): Error |
       const remedy = raisingHelps(limit, bytes)
         ? 'Declare less, or raise the limit on every node.'
         : 'Declare less.';
-      demandWithin(setting.limits, limit, bytes, remedy);
+      assertWithin(setting.limits, limit, bytes, remedy);
     }
   };
   try {

@@ -10,7 +10,7 @@ import { jsonOf } from '../transport/http-answers.ts';
 import { isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
 import type { ConsulBackend } from './consul-backend.ts';
-import { demandRoutable } from './consul-client.ts';
+import { assertRoutable } from './consul-client.ts';
 import type { ConsulClient } from './consul-client.ts';
 import { aliveCheckId, plainServiceId } from './consul-ids.ts';
 import { toConsul } from './consul-layout.ts';
@@ -73,7 +73,7 @@ export class CatalogBackend implements Backend {
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
     const { name } = this.#owner;
-    demandRoutable(entry.record.service);
+    assertRoutable(entry.record.service);
     await this.#sweep;
     const known = await this.#checksOfNode(signal);
     const { id, body, results } = this.#registrationOf(entry);
@@ -96,7 +96,7 @@ export class CatalogBackend implements Backend {
 
   /** Only tests whether Consul answers. Services in the catalog have no lease, so there is nothing to renew. */
   async renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
-    await this.#reader.demandLeader(signal);
+    await this.#reader.requireLeader(signal);
     return [];
   }
 

@@ -249,7 +249,7 @@ export class ServerLink {
   async #renewOnce(own: OwnEntries, signal: AbortSignal): Promise<void> {
     const { backend, pause } = this.#options;
     await own.renew(signal);
-    if (backend.demandLeader === undefined) return;
+    if (backend.requireLeader === undefined) return;
     const answered = new AbortController();
     const renewMeanwhile = async (): Promise<never> => {
       for (;;) {
@@ -257,13 +257,13 @@ export class ServerLink {
         await own.renew(signal);
       }
     };
-    const demanded = backend.demandLeader(signal).catch(async (error: unknown) => {
+    const required = backend.requireLeader(signal).catch(async (error: unknown) => {
       await own.flush();
       throw error;
     });
     try {
       // The agent holds the question about the leader for seconds while it looks for a server.
-      await Promise.race([demanded, renewMeanwhile()]);
+      await Promise.race([required, renewMeanwhile()]);
     } finally {
       answered.abort();
     }

@@ -215,7 +215,7 @@ export class HttpServers {
     signal: AbortSignal,
     take: Take<T>,
   ): Promise<T> {
-    this.#retryAfter(url, request).demandOver(url.host, RateLimitError);
+    this.#retryAfter(url, request).assertOver(url.host, RateLimitError);
     const timeoutMs = this.#timeoutMsOf(request) + (request.waitMs ?? 0);
     // Forward the abort with an event listener. `AbortSignal.any` would leak memory on each request, because `signal`
     // is long-lived.

@@ -8,7 +8,7 @@ import { FolkmootError } from '../../model/error.ts';
  *
  * @throws FolkmootError `ERR_OPTION`
  */
-export function demandGrpcVersion(): void {
+export function assertGrpcVersion(): void {
   if ('statusOrFromValue' in experimental) return;
   const message =
     'folkmoot/grpc needs @grpc/grpc-js 1.14 or later, but an older version is installed. Run: npm install @grpc/grpc-js@latest';

@@ -8,7 +8,7 @@ import { errorMessage } from '../../utils/error-message.ts';
 import { addressOf } from '../routing/address-of.ts';
 import {
   askedForOptions,
-  demandRegistry,
+  requireRegistry,
   distributions,
   resolveRankingOptions,
 } from '../client-options.ts';
@@ -27,7 +27,7 @@ import type { ChangeSet, ServiceInstance, WatchOptions } from '../../registry/ap
 import { awaitedKey, instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
 import { endpointOf } from './connections.ts';
-import { demandGrpcVersion } from './grpc-version.ts';
+import { assertGrpcVersion } from './grpc-version.ts';
 import { namesBalancer, retryRuleOf, serviceConfigOf } from './service-config.ts';
 
 /** The type of a resolver class. grpc-js does not export this type by name. */
@@ -125,10 +125,10 @@ function resolverClass(
   options: ResolverOptions,
   hasBalancer: boolean,
 ): ResolverClass {
-  demandGrpcVersion();
+  assertGrpcVersion();
   refuseUnknown('', options, resolverOptions);
   // Validate the options by calling `watch`. Nothing subscribes to the result, so no watch is started.
-  demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
+  requireRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
   const shared = resolveRankingOptions(options);
   const loadBalancer = options.loadBalancer ?? 'round_robin';
   if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {

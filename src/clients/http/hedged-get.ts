@@ -31,7 +31,7 @@ export async function hedgedGet(
   { hedging, ...options }: HedgedGetOptions,
 ): Promise<IncomingMessage> {
   const schedule = parseHedging('hedging', hedging);
-  demandRead(options);
+  assertReadRequest(options);
   const { hostname, protocol } = new URL(url);
   const send = protocol === 'https:' ? getByTls : get;
   const asked: ServiceInstance[] = [];
@@ -65,7 +65,7 @@ export async function hedgedGet(
   });
 }
 
-function demandRead({ agent, method = 'GET' }: RequestOptions): void {
+function assertReadRequest({ agent, method = 'GET' }: RequestOptions): void {
   if (!(agent instanceof RegistryAgent || agent instanceof RegistryHttpsAgent)) {
     throw optionError('agent', agent, 'Give a RegistryAgent or a RegistryHttpsAgent.');
   }

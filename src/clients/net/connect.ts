@@ -6,13 +6,13 @@ import { refuseUnknown } from '../../options/known-options.ts';
 import { optionError } from '../../options/option-error.ts';
 import { readOptions } from '../../options/option-table.ts';
 import { isServiceName } from '../../model/services/service.ts';
-import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
+import { requireRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../routing/router.ts';
 import type { Upstream } from '../routing/upstream.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
-import { demandSocketInternals } from './node-internals.ts';
+import { assertSocketInternals } from './node-internals.ts';
 import type { ServiceSocket } from './service-socket.ts';
 
 /** Maximum number of different sets of options whose `Router` is kept for one registry. */
@@ -68,8 +68,8 @@ export function createSocket(
 }
 
 function routeOf(registry: ServiceReader, name: string, options: ConnectOptions): Route {
-  demandSocketInternals();
-  demandRegistry(registry, 'resolve');
+  assertSocketInternals();
+  requireRegistry(registry, 'resolve');
   refuseUnknown('', options, [...sharedOptions, 'rendezvousKey']);
   const { rendezvousKey: key } = readOptions(keyOption, options);
   const resolved = resolveClientOptions(options);

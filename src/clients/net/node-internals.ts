@@ -14,7 +14,7 @@ interface Internals {
 }
 
 /** @throws FolkmootError `ERR_STATE` if the runtime lacks a part, because a socket could then hang in silence. */
-export function demandSocketInternals(): void {
+export function assertSocketInternals(): void {
   const plain = new Socket();
   const missing = ['_handle', '_parent', '_undestroy'].find((name) => !(name in plain));
   if (missing === undefined) return;

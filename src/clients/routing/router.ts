@@ -7,7 +7,7 @@ import { BoundedMap } from '../../utils/bounded-map.ts';
 import type { Random } from '../../utils/random.ts';
 import { Upstream } from './upstream.ts';
 import type { SharedState } from './upstream.ts';
-import { askedForOptions, demandRegistry } from '../client-options.ts';
+import { askedForOptions, requireRegistry } from '../client-options.ts';
 import type { ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Ejections } from '../balancing/ejections.ts';
 import { InstanceRecords } from '../balancing/instance-records.ts';
@@ -35,7 +35,7 @@ export class Router {
     random: Random = Math.random,
   ) {
     // This call only validates the options. An invalid option then fails here, instead of at the first request.
-    demandRegistry(registry, 'resolve').resolve(askedForOptions, {
+    requireRegistry(registry, 'resolve').resolve(askedForOptions, {
       ...options.selection,
       ...options.order,
     });

@@ -1,6 +1,6 @@
 /** A dependency of the program may call a dispatcher with its own undici 6 or 7, which have another handler interface. */
 
-// A named import would fail at load with an older undici, before `demandUndici` can name the cause.
+// A named import would fail at load with an older undici, before `assertUndiciVersion` can name the cause.
 import * as undici from 'undici';
 import type { Dispatcher } from 'undici';
 

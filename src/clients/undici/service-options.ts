@@ -13,7 +13,7 @@ import { boolean, checked, integer, optional, readOptions } from '../../options/
 import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 import { parseInteger } from '../../options/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { demandUndici } from './undici-version.ts';
+import { assertUndiciVersion } from './undici-version.ts';
 
 /** The options of `registryInterceptor`. `registryDispatcher` takes them too. */
 export interface RegistryInterceptorOptions extends ClientOptions {
@@ -101,7 +101,7 @@ export function resolveServiceOptions(
   options: RegistryInterceptorOptions,
   others: readonly string[] = [],
 ): ResolvedServiceOptions {
-  demandUndici();
+  assertUndiciVersion();
   refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
   return {
     ...resolveClientOptions(options),

@@ -7,7 +7,7 @@ import { FolkmootError } from '../../model/error.ts';
  *
  * @throws FolkmootError `ERR_OPTION` if undici is older, or if Bun has replaced it with its own module.
  */
-export function demandUndici(): void {
+export function assertUndiciVersion(): void {
   if ('Dispatcher1Wrapper' in undici) return;
   const message =
     'bun' in process.versions

@@ -54,7 +54,7 @@ export function defineEvent<In, Out = In>(
   payloads: Payloads<In, Out>,
 ): EventDefinition<In, Out>;
 export function defineEvent(name: string, payloads?: Payloads<unknown>): EventDefinition<unknown> {
-  demandName(name);
+  assertName(name);
   return Object.freeze({ kind: 'event', name, ...codecOf(payloads) });
 }
 
@@ -79,7 +79,7 @@ export function defineQuery<
   name: string,
   payloads: QueryPayloads<RequestIn, RequestOut, ResponseIn, ResponseOut> = {},
 ): QueryDefinition<RequestIn, RequestOut, ResponseIn, ResponseOut> {
-  demandName(name);
+  assertName(name);
   if (name.startsWith('_serf_')) {
     throw optionError(
       'name',
@@ -123,6 +123,6 @@ function isPayloads(value: unknown): boolean {
   return '~standard' in Object(value) || 'decode' in Object(value);
 }
 
-function demandName(name: unknown): void {
+function assertName(name: unknown): void {
   if (typeof name !== 'string') throw optionError('name', name, 'Give a string.');
 }

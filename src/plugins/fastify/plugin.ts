@@ -2,7 +2,7 @@ import type { AddressInfo } from 'node:net';
 
 import type { FastifyInstance } from 'fastify';
 
-import { demandRegistry } from '../../clients/client-options.ts';
+import { requireRegistry } from '../../clients/client-options.ts';
 import { keepDeadlineIn, withDeadlineOf } from '../../system/requests/deadline.ts';
 import type { Served } from '../../registry/api.ts';
 import { copyOf } from '../../registry/own-services/service-input.ts';
@@ -48,7 +48,7 @@ export async function folkmoot(
   server: FastifyInstance,
   options: FolkmootFastifyOptions,
 ): Promise<void> {
-  demandRegistry(options.registry, 'register');
+  requireRegistry(options.registry, 'register');
   const ownCheck = healthCheckOf(server, options);
   judgeOptions(server, options, ownCheck);
   // The plugin may be registered in a nested Fastify instance, for example under a prefix. The services are always

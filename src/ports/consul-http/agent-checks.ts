@@ -53,13 +53,13 @@ async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string
   await withConsulErrors(async () => {
     if (id === '_node_maintenance') {
       await own.maintenance(false, '');
-      own.demandStored('maintenance');
+      own.assertStored('maintenance');
     } else if (serviceId === undefined || own.check(id)) await own.removeCheck(id);
     else {
       await registry.registrations.get(serviceId)?.maintenance(false);
-      own.demandStored('maintenance', serviceId);
+      own.assertStored('maintenance', serviceId);
     }
-    own.demandStored('check-removal', id);
+    own.assertStored('check-removal', id);
   });
 }
 

@@ -7,7 +7,7 @@ import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
 import { Answer } from './answer.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { ConsulError, demandDatacenter, flagOf } from './consul-request.ts';
+import { ConsulError, assertDatacenter, flagOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { consulMetrics } from './metrics-answer.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
@@ -70,7 +70,7 @@ function ofDatacenter(
   answer: (cluster: ConsulCluster, query: URLSearchParams) => unknown,
 ): AgentRoute {
   const run: AgentRoute['run'] = async ({ query }, cluster) => {
-    demandDatacenter(query, cluster.datacenter);
+    assertDatacenter(query, cluster.datacenter);
     return answer(cluster, query);
   };
   return { method: 'GET', needsCluster: true, run };

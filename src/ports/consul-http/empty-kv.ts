@@ -2,7 +2,7 @@
 
 import { Answer } from './answer.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { demandDatacenter, waitOf } from './consul-request.ts';
+import { assertDatacenter, waitOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 
 /** The blocking-query key of the store. Nothing ever changes it. */
@@ -13,7 +13,7 @@ export async function emptyKvAnswer(
   { query, signal }: Pick<ApiRequest, 'query' | 'signal'>,
   cluster: ConsulCluster,
 ): Promise<Answer> {
-  demandDatacenter(query, cluster.datacenter);
+  assertDatacenter(query, cluster.datacenter);
   const wait = waitOf(query);
   if (wait !== undefined) await cluster.passes(key, wait, signal);
   return new Answer(404, '', {

@@ -1,7 +1,7 @@
 /** The endpoints `event/…`: user events, which go to all members. */
 
 import type { ConsulCluster } from './cluster.ts';
-import { ConsulError, demandDatacenter } from './consul-request.ts';
+import { ConsulError, assertDatacenter } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { eventShape } from './event-log.ts';
 import { withConsulErrors } from './node-errors.ts';
@@ -30,7 +30,7 @@ async function fire(
   name: string,
 ): Promise<object> {
   if (name === '') throw new ConsulError(400, 'Missing name');
-  demandDatacenter(query, datacenter);
+  assertDatacenter(query, datacenter);
   if (['node', 'service', 'tag'].some((filter) => (query.get(filter) ?? '') !== '')) {
     const text =
       'An event goes to all members: ?node, ?service and ?tag cannot select some of them';

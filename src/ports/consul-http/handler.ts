@@ -8,7 +8,7 @@ import { Answer, json, ReadyBody, text, wrongMethod } from './answer.ts';
 import { catalogRoutes } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
-import { consistencyOf, ConsulError, demandDatacenter, waitOf } from './consul-request.ts';
+import { consistencyOf, ConsulError, assertDatacenter, waitOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { metricsAnswer } from './metrics-answer.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
@@ -20,7 +20,7 @@ import { sharedUrl } from './response-cache.ts';
 import { showsOutputs } from './output-cache.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
-import { demandWholeCluster } from './scope.ts';
+import { assertWholeCluster } from './scope.ts';
 import { send } from './send.ts';
 import { uiRoutes } from './ui-routes.ts';
 
@@ -98,7 +98,7 @@ async function answerTo(
     if (path === undefined) return new Answer(404, '');
     // A handler that is mounted in the application's server outlives its node.
     if (cluster.node.state === 'shutdown') return text(503, 'The node has ended');
-    demandWholeCluster(query, request.headers);
+    assertWholeCluster(query, request.headers);
     if (path[0] === 'kv' && method === 'GET') {
       if (cluster.emptyKv) return await emptyKvAnswer({ query, signal }, cluster);
       return text(501, `${noStore}. To answer reads with "no such key", set http_empty_kv`);
@@ -157,7 +157,7 @@ async function read(
   url: string,
 ): Promise<Answer> {
   try {
-    demandDatacenter(request.query, cluster.datacenter);
+    assertDatacenter(request.query, cluster.datacenter);
     return await readWhenNew(prepare(), request, cluster, url);
   } catch (error) {
     if (!(error instanceof ConsulError) || error.status !== 500) throw error;

@@ -28,11 +28,11 @@ const selectors: ReadonlyMap<string, Selector> = new Map([
 const headerNames = { ns: 'x-consul-namespace', partition: 'x-consul-partition' } as const;
 
 /** @throws ConsulError 400 */
-export function demandWholeCluster(query: URLSearchParams, headers: IncomingHttpHeaders): void {
-  for (const [name, value] of query) demandWhole(name, value, `?${name}=${value}`);
+export function assertWholeCluster(query: URLSearchParams, headers: IncomingHttpHeaders): void {
+  for (const [name, value] of query) assertWhole(name, value, `?${name}=${value}`);
   for (const [name, header] of Object.entries(headerNames)) {
     const value = String(headers[header] ?? '');
-    demandWhole(name, value, `${header}: ${value}`);
+    assertWhole(name, value, `${header}: ${value}`);
   }
 }
 
@@ -41,7 +41,7 @@ export function hasScopeHeader(headers: IncomingHttpHeaders): boolean {
   return headers[headerNames.ns] !== undefined || headers[headerNames.partition] !== undefined;
 }
 
-function demandWhole(name: string, value: string, given: string): void {
+function assertWhole(name: string, value: string, given: string): void {
   const selector = selectors.get(name);
   if (selector === undefined || value === '' || selector.isWhole?.(value) === true) return;
   throw new ConsulError(400, `Folkmoot has no ${selector.lacking} (${given})`);

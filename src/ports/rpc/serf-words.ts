@@ -45,7 +45,7 @@ export function sizeWords({ code, details }: FolkmootError): string | undefined 
 }
 
 /** Refuses an encryption key that is not valid base64. @throws FolkmootError `ERR_OPTION` */
-export function demandBase64(key: string): void {
+export function assertBase64(key: string): void {
   const fault = base64Fault(key);
   if (fault === undefined) return;
   const text = `illegal base64 data at input byte ${fault}: give the base64 text of 16, 24 or 32 bytes`;

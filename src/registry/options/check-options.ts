@@ -30,7 +30,7 @@ import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput, CheckOptions } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
-import { demandWithin, parseString, parseText } from './service-values.ts';
+import { assertWithin, parseString, parseText } from './service-values.ts';
 
 /** A health check that the user supplies as a function. It runs on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
@@ -105,7 +105,7 @@ export function resolveChecks(
 ): ResolvedChecks {
   if (!Array.isArray(input))
     throw optionError('checks', shownValue(input), 'Give a list of checks.');
-  demandWithin(registryLimits, 'checksMax', input.length, 'Give fewer checks.');
+  assertWithin(registryLimits, 'checksMax', input.length, 'Give fewer checks.');
   const specs = new Map<string, CheckSpec>();
   const functions = new Map<string, CheckFunction>();
   for (const [index, check] of input.entries()) {

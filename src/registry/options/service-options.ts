@@ -39,7 +39,7 @@ import { parseZone } from './registry-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceMeta } from '../service-definition.ts';
 import {
-  demandWithin,
+  assertWithin,
   isText,
   parseServiceName,
   parseString,
@@ -185,7 +185,7 @@ function resolveRecord(
     ...uncopied
   } = given;
   void (uncopied satisfies NoFields);
-  demandLimits(tags, meta, limits);
+  assertLimits(tags, meta, limits);
   const record = definedFields<Omit<ServiceRecord, SetWhileRunning>>({
     service,
     id,
@@ -205,7 +205,7 @@ function resolveRecord(
   const own = { address: address === '' ? nodeAddress : address, port };
   const checks = resolveChecks(givenChecks, own, limits);
   const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
-  demandWithin(limits, 'recordBytesMax', recordBytesOf({ record, ...checks }), remedy);
+  assertWithin(limits, 'recordBytesMax', recordBytesOf({ record, ...checks }), remedy);
   return { record, ...checks };
 }
 
@@ -214,7 +214,7 @@ function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string
   if (id.startsWith(reservedIdPrefix)) {
     throw optionError('id', id, `Ids that begin with '${reservedIdPrefix}' are reserved.`);
   }
-  demandWithin(limits, 'serviceIdBytesMax', Buffer.byteLength(id + idSuffix), 'Give a shorter id.');
+  assertWithin(limits, 'serviceIdBytesMax', Buffer.byteLength(id + idSuffix), 'Give a shorter id.');
   return id + idSuffix;
 }
 
@@ -242,16 +242,16 @@ function parseTaggedAddresses(group: string, input: unknown): ReadonlyMap<string
   return addresses;
 }
 
-function demandLimits(
+function assertLimits(
   tags: readonly string[],
   meta: ReadonlyMap<string, string>,
   limits: ServiceSetting['limits'],
 ): void {
-  demandWithin(limits, 'tagsMax', tags.length, 'Give fewer tags.');
+  assertWithin(limits, 'tagsMax', tags.length, 'Give fewer tags.');
   let value = 0;
   for (const [key, text] of meta) value += Buffer.byteLength(key) + Buffer.byteLength(text);
   const remedy = 'Store larger data elsewhere, and put its location into the metadata.';
-  demandWithin(limits, 'metaBytesMax', value, remedy);
+  assertWithin(limits, 'metaBytesMax', value, remedy);
 }
 
 /** The size of the record that other nodes get. The status of a check does not affect it. */

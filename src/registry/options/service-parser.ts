@@ -13,14 +13,14 @@ export function serviceParser(setting: ServiceSetting): ServiceParser {
     resolveService: (input) => resolveService(input, setting),
     resolveNodeRecord: (input) => resolveNodeRecord(input, setting),
     resolveDefined: (definition, input) => {
-      demandMeta(definition, input);
+      assertMeta(definition, input);
       return resolveService(input, setting);
     },
   };
 }
 
 /** Throws if the metadata does not match the service definition. Clients would skip an instance with such metadata. */
-function demandMeta(
+function assertMeta(
   definition: ServiceDefinition<ServiceMeta, unknown>,
   { meta = {} }: ServiceInput,
 ): void {

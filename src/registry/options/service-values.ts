@@ -16,7 +16,7 @@ export const zoneBytesMax = 63;
 export const instancesMax = 1_000_000;
 
 /** Throws `ERR_SERVICE_LIMIT` if `value` exceeds one of `limits`. */
-export function demandWithin<Limit extends string>(
+export function assertWithin<Limit extends string>(
   limits: Readonly<Record<NoInfer<Limit>, number>> & OptionNaming,
   limit: Limit,
   value: number,

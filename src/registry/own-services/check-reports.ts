@@ -73,7 +73,7 @@ export function hasCheck(
   return specs.some(({ name, probe }) => name === check && probe.kind === kind);
 }
 
-export function demandTtlCheck(specs: readonly CheckSpec[], check: string): void {
+export function assertTtlCheck(specs: readonly CheckSpec[], check: string): void {
   if (hasCheck(specs, 'ttl', check)) return;
   const names = specs.filter(({ probe }) => probe.kind === 'ttl');
   const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';

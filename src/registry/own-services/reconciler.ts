@@ -15,7 +15,7 @@ import { nodeRecordService } from '../../model/services/service.ts';
 import type { OptionNaming } from '../../options/option-name.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import { CheckIds } from '../options/check-ids.ts';
-import { demandWithin } from '../options/service-values.ts';
+import { assertWithin } from '../options/service-values.ts';
 import { warnOfAddress } from './address-warnings.ts';
 import type { AddressSetting } from './address-warnings.ts';
 import type { LocalRegistration, OwnChange } from './local-registration.ts';
@@ -169,7 +169,7 @@ export class Reconciler {
       ? 'Deregister some, or raise the limit.'
       : 'Deregister some, or spread them over more nodes.';
     const { servicesMax: servicesPerNodeMax, optionNames } = this.#options;
-    demandWithin({ servicesPerNodeMax, optionNames }, 'servicesPerNodeMax', count, remedy);
+    assertWithin({ servicesPerNodeMax, optionNames }, 'servicesPerNodeMax', count, remedy);
   }
 
   #settle(changes: readonly OwnChange[], isAccepted: boolean): void {

@@ -12,11 +12,11 @@ import { TextFault } from './read-text.ts';
  */
 export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   try {
-    demandShallow(text);
+    assertShallow(text);
     return JSON.parse(text);
   } catch {
     const plain = text.length > lenientLengthMax ? text : strictJson(text);
-    demandShallow(plain);
+    assertShallow(plain);
     return parsePlain(plain, mayHaveMore);
   }
 }
@@ -74,7 +74,7 @@ function strictJson(text: string): string {
 export const jsonDepthMax = 64;
 
 /** Throws if the first JSON value in `text` is nested too deeply. */
-function demandShallow(text: string): void {
+function assertShallow(text: string): void {
   let depth = 0;
   let isInString = false;
   for (let at = 0; at < text.length; at += 1) {

@@ -31,7 +31,7 @@ export async function loadTextFile(path: string, bytesMax: number): Promise<stri
  */
 export function readBytes(path: string, bytesMax: number): Buffer {
   const stats = statSync(path);
-  demandReadable(stats, bytesMax);
+  assertReadable(stats, bytesMax);
   // A pipe could block the thread for ever, and a device need not end.
   if (!stats.isFile()) throw new TextFault('it is a pipe or a device, not a file');
   return readFileSync(path);
@@ -46,7 +46,7 @@ export async function loadBytes(path: string, bytesMax: number): Promise<Buffer>
   // The system's error would quote the path, and so the private key.
   if (path.includes('-----BEGIN ')) throw new TextFault('it is PEM text, not the path of a file');
   const stats = await stat(path);
-  demandReadable(stats, bytesMax);
+  assertReadable(stats, bytesMax);
   const chunks: Buffer[] = [];
   let total = 0;
   for await (const chunk of streamOf(path, stats)) {
@@ -73,7 +73,7 @@ function streamOf(path: string, stats: Stats): AsyncIterable<Buffer> {
   return pipe.setTimeout(pipeMsMax, () => pipe.destroy(new TextFault(silence)));
 }
 
-function demandReadable(stats: Stats, bytesMax: number): void {
+function assertReadable(stats: Stats, bytesMax: number): void {
   const { size } = stats;
   if (stats.isDirectory()) throw new TextFault('it is a directory, not a file');
   if (size > bytesMax) throw new TextFault(`it has ${size} bytes, at most ${bytesMax} are read`);

@@ -34,7 +34,7 @@ export class RetryAfter {
   }
 
   /** Throws during the wait. The caller fails at once instead of waiting, so that nothing delays its shutdown. */
-  demandOver(server: string, Failure: new (message: string) => Error = Error): void {
+  assertOver(server: string, Failure: new (message: string) => Error = Error): void {
     if (this.leftMs > 0) throw new Failure(`${server} ${this.#request}`);
   }
 }

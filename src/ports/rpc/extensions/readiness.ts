@@ -38,7 +38,7 @@ export function readyCommand(
 }
 
 /** Waits briefly for a node or registry to become ready. @throws FolkmootError `ERR_STATE` on timeout. */
-export async function demandReady<T extends Readiness>(subject: T): Promise<T> {
+export async function requireReady<T extends Readiness>(subject: T): Promise<T> {
   if (!subject.isReady) {
     const signal = AbortSignal.timeout(rpcLimits.readyWaitMs);
     // Ignore a rejection (a timeout or a shutdown), because `isReady` is tested below.

@@ -13,11 +13,11 @@ it.each([
   const wait = new RetryAfter(() => now);
   wait.note({ statusCode, headers: { 'retry-after': asked, date } });
   now = waitMs - 1;
-  expect(() => wait.demandOver('db')).toThrow(
+  expect(() => wait.assertOver('db')).toThrow(
     `db answered ${statusCode}, and asked to wait ${waitMs / 1_000} s`,
   );
   now = waitMs;
-  expect(() => wait.demandOver('db')).not.toThrow();
+  expect(() => wait.assertOver('db')).not.toThrow();
 });
 
 it.each([
@@ -28,5 +28,5 @@ it.each([
 ])('a client that gets %i with Retry-After: %s does not wait', (statusCode, asked) => {
   const wait = new RetryAfter(() => 0);
   wait.note({ statusCode, headers: { 'retry-after': asked } });
-  expect(() => wait.demandOver('db')).not.toThrow();
+  expect(() => wait.assertOver('db')).not.toThrow();
 });
