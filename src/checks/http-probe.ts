@@ -4,7 +4,7 @@
  */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
-import { secretsOfUrl, shownUrl, withoutSecrets } from '../system/secrets/secrets.ts';
+import { secretsOfUrl, redactUrl, withoutSecrets } from '../system/secrets/secrets.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Closer } from './closer.ts';
@@ -38,7 +38,7 @@ export async function runHttpProbe(
 }
 
 function wordingOf(probe: HttpProbe): Wording {
-  return { what: `${probe.method} ${shownUrl(probe.url)}`, secrets: secretsOf(probe) };
+  return { what: `${probe.method} ${redactUrl(probe.url)}`, secrets: secretsOf(probe) };
 }
 
 function judged(

@@ -16,7 +16,7 @@ import { scriptFault } from '../system/processes/script-fault.ts';
 import {
   secretsOfCommand,
   secretsOfEnvironment,
-  shownAddress,
+  redactAddress,
   withoutSecrets,
 } from '../system/secrets/secrets.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -101,7 +101,7 @@ function notStarted(file: string, error: unknown): CheckOutcome {
   // A whole command line in place of the program's name is a common mistake, and every message repeats that name.
   const { status, output } = critical(file, error);
   const isCommandLine = /\s/.test(file) && !existsSync(file);
-  return { status, output: isCommandLine ? output.replaceAll(file, shownAddress(file)) : output };
+  return { status, output: isCommandLine ? output.replaceAll(file, redactAddress(file)) : output };
 }
 
 /**

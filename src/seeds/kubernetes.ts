@@ -7,7 +7,7 @@ import { checked, matching, parseOptions, string } from '../options/option-table
 import type { OptionTable } from '../options/option-table.ts';
 import { processNow } from '../system/time/process-now.ts';
 import { RetryAfter } from '../system/requests/retry-after.ts';
-import { shownValue } from '../system/secrets/secrets.ts';
+import { redactValue } from '../system/secrets/secrets.ts';
 import { listPods, ownPod } from './kubernetes-api.ts';
 import type { PodEnvironment } from './kubernetes-api.ts';
 import { parsePort, seedOf } from './kubernetes-pod.ts';
@@ -20,7 +20,7 @@ const keys = {
     parse: matching(
       /^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)?$/,
       'Use up to 63 lowercase letters, digits and hyphens.',
-      shownValue,
+      redactValue,
     ),
   },
   label_selector: { initial: '', parse: string() },
@@ -30,7 +30,7 @@ const keys = {
     parse: checked<string>(
       (text) => text === '' || booleanOf(String(text)) !== undefined,
       'Use true or false.',
-      shownValue,
+      redactValue,
     ),
   },
   port: {
@@ -38,7 +38,7 @@ const keys = {
     parse: checked<string>(
       (text) => text === '' || parsePort(String(text)) !== undefined,
       'Use a number from 1 to 65535.',
-      shownValue,
+      redactValue,
     ),
   },
 } satisfies OptionTable;

@@ -2,7 +2,7 @@
 
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../options/known-options.ts';
-import { shownAddress } from '../system/secrets/secrets.ts';
+import { redactAddress } from '../system/secrets/secrets.ts';
 import { runForSeeds } from './exec.ts';
 import { kubernetesSource } from './kubernetes.ts';
 import type { Mdns } from './mdns/mdns.ts';
@@ -34,7 +34,7 @@ export function providerSource(text: string): SeedSource {
   const provider = providers.get(name);
   if (provider === undefined) {
     throw seedError(
-      `There is no seed provider ${JSON.stringify(shownAddress(name))}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
+      `There is no seed provider ${JSON.stringify(redactAddress(name))}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
         'For any other, give a command that prints the addresses: exec=COMMAND (see docs/guides/CLOUD-SEEDS.md).',
     );
   }
@@ -57,7 +57,7 @@ const goDiscoverMdnsKeys = ['service', 'domain', 'timeout', 'v4', 'v6'];
 function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
   const foreign = goDiscoverMdnsKeys.filter((key) => settings.has(key));
   if (foreign.length > 0) {
-    const given = foreign.map((key) => `${key}=${shownAddress(settings.get(key) ?? '')}`);
+    const given = foreign.map((key) => `${key}=${redactAddress(settings.get(key) ?? '')}`);
     throw seedError(
       `${given.join(' ')} belongs to go-discover's provider mdns, which looks for services that another program announces. ` +
         "Folkmoot's members announce themselves: give all of them provider=mdns cluster=NAME.",

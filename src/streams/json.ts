@@ -17,13 +17,15 @@ const mapProperty = {
 
 const recordProperty = {
   value(this: object): Readonly<Record<string, unknown>> {
-    return Object.fromEntries(Object.entries(this).map(([key, value]) => [key, shown(value)]));
+    return Object.fromEntries(
+      Object.entries(this).map(([key, value]) => [key, toJsonValue(value)]),
+    );
   },
   configurable: true,
 };
 
 /** Makes a map appear as an object in JSON. Returns the same map. */
-export function shownMap<M extends ReadonlyMap<string, unknown>>(map: M): M {
+export function serializableMap<M extends ReadonlyMap<string, unknown>>(map: M): M {
   return Object.defineProperty(map, 'toJSON', mapProperty);
 }
 
@@ -31,18 +33,18 @@ export function shownMap<M extends ReadonlyMap<string, unknown>>(map: M): M {
  * Makes a record readable in JSON. Bytes appear as base64, as in Go and Serf's tools, and a `bigint` appears as a
  * string. Returns the same record.
  */
-export function shownRecord<R extends object>(record: R): R {
+export function serializableRecord<R extends object>(record: R): R {
   return Object.defineProperty(record, 'toJSON', recordProperty);
 }
 
 /** Makes the tags and bytes of a fact readable in JSON. Returns the same object. */
-export function shownFact<F extends Fact>(fact: F): F {
-  if ('tags' in fact) shownMap(fact.tags);
-  else if (fact.kind === 'member-updated') shownMap(fact.previousTags);
-  return 'meta' in fact ? shownRecord(fact) : fact;
+export function serializableFact<F extends Fact>(fact: F): F {
+  if ('tags' in fact) serializableMap(fact.tags);
+  else if (fact.kind === 'member-updated') serializableMap(fact.previousTags);
+  return 'meta' in fact ? serializableRecord(fact) : fact;
 }
 
-function shown(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
   if (!isBytes(value)) return value;
   return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64');

@@ -18,7 +18,7 @@ import { KeyGuard } from '../recorder/key-guard.ts';
 import { digestOutputs } from '../recorder/recorder.ts';
 import { readRecording } from '../recorder/recording.ts';
 import type { KeyringReply, RecordedStep, Recording } from '../recorder/recording.ts';
-import { shownFact } from '../streams/json.ts';
+import { serializableFact } from '../streams/json.ts';
 import { codec } from '../wire/codec.ts';
 
 /** One input of a replay, and its effects. */
@@ -97,8 +97,8 @@ function byEngine({ start, steps }: Recording, { onStep }: ReplayOptions): Repla
   for (const [index, step] of steps.entries()) {
     const taken = take(engine, step, keyring);
     ({ error } = taken);
-    const shownFacts = taken.facts.map((fact) => shownFact(causes.complete(fact)));
-    facts.push(...shownFacts);
+    const serializableFacts = taken.facts.map((fact) => serializableFact(causes.complete(fact)));
+    facts.push(...serializableFacts);
     const mismatch = mismatchOf(step, taken, guard);
     if (difference.mismatchAt === undefined && mismatch !== undefined) {
       difference = { mismatchAt: index + 1, mismatch };
@@ -109,7 +109,7 @@ function byEngine({ start, steps }: Recording, { onStep }: ReplayOptions): Repla
       number: index + 1,
       at: publicTime(step.at),
       input: step.input,
-      facts: shownFacts,
+      facts: serializableFacts,
       outputs,
       members,
     });
@@ -125,14 +125,14 @@ function byFacts({ base, dropped, steps }: Recording, { onStep }: ReplayOptions)
   const causes = new Causes();
   const facts: Fact[] = [];
   for (const [index, { at, input, facts: recorded }] of steps.entries()) {
-    const shownFacts = recorded.map((fact) => shownFact(causes.complete(fact)));
-    for (const fact of shownFacts) evolve(members, fact);
-    facts.push(...shownFacts);
+    const serializableFacts = recorded.map((fact) => serializableFact(causes.complete(fact)));
+    for (const fact of serializableFacts) evolve(members, fact);
+    facts.push(...serializableFacts);
     onStep?.({
       number: dropped + index + 1,
       at: publicTime(at),
       input,
-      facts: shownFacts,
+      facts: serializableFacts,
       outputs: [],
       members,
     });

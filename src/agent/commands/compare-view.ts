@@ -30,10 +30,10 @@ function whatDiffers({ kind, fields }: LastingDifference, { from, to }: Both<str
   if (kind === 'missing') return `only in ${from}`;
   if (kind === 'extra') return `only in ${to}`;
   return Object.entries(fields)
-    .map(([name, values]) => `${name}: ${shown(values.from)} / ${shown(values.to)}`)
+    .map(([name, values]) => `${name}: ${formatValue(values.from)} / ${formatValue(values.to)}`)
     .join('; ');
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   return typeof value === 'string' && value !== '' ? value : JSON.stringify(value);
 }

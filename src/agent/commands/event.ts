@@ -3,7 +3,7 @@
 import { Option } from 'commander';
 
 import type { CommandContext } from './command-context.ts';
-import { shownOn } from './printable.ts';
+import { printableOn } from './printable.ts';
 import { misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { withAgent } from './with-agent.ts';
@@ -33,7 +33,7 @@ export const eventSubcommand: SubcommandSpec<{ readonly coalesce: boolean }> = {
     if (more.length > 0) return misuse(context, 'event', tooMany);
     return withAgent(context, { failure: 'Error sending event' }, async (client) => {
       await client.emit(name, payloadOf(context, payload), { coalesce: flags.coalesce });
-      const shown = shownOn(context.terminal, name);
+      const shown = printableOn(context.terminal, name);
       context.out(`Event '${shown}' dispatched! Coalescing enabled: ${flags.coalesce}\n`);
       return 0;
     });

@@ -5,7 +5,7 @@ import type { CommandContext } from './command-context.ts';
 import { booleanOption, requireFormat, formatOption } from './flags.ts';
 import { goJson, sorted } from './go-json.ts';
 import { askOwn } from './own.ts';
-import { shownOn } from './printable.ts';
+import { printableOn } from './printable.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { withAgent } from './with-agent.ts';
 
@@ -64,7 +64,7 @@ function refusals(answer: RefusalsAnswer): Sections {
 function infoText({ terminal }: CommandContext, sections: Sections): string {
   const lines = Array.from(sections).flatMap(([name, values]) => [
     `${name}:`,
-    ...Array.from(values, ([key, value]) => `\t${shownOn(terminal, `${key} = ${value}`)}`),
+    ...Array.from(values, ([key, value]) => `\t${printableOn(terminal, `${key} = ${value}`)}`),
   ]);
   return `${lines.join('\n')}\n`;
 }

@@ -31,6 +31,6 @@ export function unicodeEscape(character: string): string {
 }
 
 /** Applies {@link printable} to the text if the output goes to a terminal. */
-export function shownOn(terminal: Terminal | undefined, text: string): string {
+export function printableOn(terminal: Terminal | undefined, text: string): string {
   return terminal === undefined ? text : printable(text);
 }

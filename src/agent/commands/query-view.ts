@@ -4,7 +4,7 @@ import type { RpcAnswer } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
 import type { GoJson } from './go-json.ts';
 import { byBytes, goJson, sorted } from './go-json.ts';
-import { printable, shownOn } from './printable.ts';
+import { printable, printableOn } from './printable.ts';
 import { showProgress } from './progress.ts';
 import type { Progress } from './progress.ts';
 
@@ -45,7 +45,7 @@ export class QueryText implements QueryView {
 
   show(answer: RpcAnswer): void {
     this.dispatched();
-    const from = shownOn(this.#context.terminal, answer.from);
+    const from = printableOn(this.#context.terminal, answer.from);
     if (answer.kind === 'ack') {
       this.#acks += 1;
       this.#progress.print(`Ack from '${from}'\n`);

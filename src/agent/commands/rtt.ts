@@ -4,7 +4,7 @@ import type { Coordinate } from '../../coordinates/coordinate.ts';
 import { areCompatible, distance } from '../../coordinates/coordinate.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { CommandContext } from './command-context.ts';
-import { printable, shownOn } from './printable.ts';
+import { printable, printableOn } from './printable.ts';
 import { fail, misuse } from './subcommand.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { withAgent } from './with-agent.ts';
@@ -55,6 +55,8 @@ function estimate(
     return fail(context, printable(`The coordinates of ${a} and ${b} have different dimensions.`));
   }
   const milliseconds = (distance(from, to) * 1_000).toFixed(3);
-  context.out(`Estimated ${shownOn(context.terminal, `${a} <-> ${b}`)} rtt: ${milliseconds} ms\n`);
+  context.out(
+    `Estimated ${printableOn(context.terminal, `${a} <-> ${b}`)} rtt: ${milliseconds} ms\n`,
+  );
   return 0;
 }

@@ -1,7 +1,7 @@
 /** Validates the settings for joining a cluster: seeds, mDNS, and the gradual rollout of encryption or a label. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { hasUsableHost, shownSeed, urlRemedy } from '../../node/joining/address-resolver.ts';
+import { hasUsableHost, redactSeed, urlRemedy } from '../../node/joining/address-resolver.ts';
 import type { VerifyInput } from '../../node/options/verify-option.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import { checkCluster } from '../../seeds/mdns/mdns-names.ts';
@@ -38,14 +38,14 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
   }
   if (start.length > 0 && !start.some(hasUsableHost)) {
     const remedy = urlRemedy(start[0]) ?? 'Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.';
-    const text = `'${shownSeed(start[0] ?? '')}' is not a valid address. ${remedy}`;
+    const text = `'${redactSeed(start[0] ?? '')}' is not a valid address. ${remedy}`;
     throw configError(merged.origin('startJoin'), text);
   }
   const isSeed = (text: string): boolean => isProviderSeed(text) || hasUsableHost(text);
   for (const name of ['startJoin', 'retryJoin'] as const) {
     for (const text of merged.config[name]?.filter((each) => !isSeed(each)) ?? []) {
       warnings.push(
-        `${merged.origin(name, text)}: '${shownSeed(text)}' is not a valid address, and is skipped. ${urlRemedy(text) ?? ''}`.trimEnd(),
+        `${merged.origin(name, text)}: '${redactSeed(text)}' is not a valid address, and is skipped. ${urlRemedy(text) ?? ''}`.trimEnd(),
       );
     }
   }

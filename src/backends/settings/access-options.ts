@@ -2,7 +2,7 @@
 
 import { matching, optional } from '../../options/option-table.ts';
 import { optionError } from '../../node/options/option-values.ts';
-import { shownValue } from '../../system/secrets/secrets.ts';
+import { redactValue } from '../../system/secrets/secrets.ts';
 
 /** The credentials for a server. */
 export interface Login {
@@ -15,7 +15,7 @@ export function parseUrls(input: unknown, example: string): readonly URL[] {
   const urls = (Array.isArray(input) ? input : [input]).map((text: unknown) => {
     const url = typeof text === 'string' ? URL.parse(text) : null;
     if (url !== null && /^https?:$/.test(url.protocol)) return url;
-    throw optionError('url', shownValue(text), `Give URLs such as '${example}'.`);
+    throw optionError('url', redactValue(text), `Give URLs such as '${example}'.`);
   });
   if (urls.length > 0) return urls;
   throw optionError('url', input, 'Give at least one URL.');

@@ -61,7 +61,7 @@ function judgeWord(result: unknown): CheckJudgement {
   if (result === false) return { status: 'critical', output: '' };
   // A string that is not a status is a description of the problem.
   if (typeof result === 'string' && result !== '') return { status: 'critical', output: result };
-  const what = result === '' ? 'an empty string' : shown(result);
+  const what = result === '' ? 'an empty string' : describeValue(result);
   const remedy =
     "Return nothing, true or 'passing' if all is well, or a string that describes the problem.";
   return {
@@ -81,7 +81,7 @@ export function withoutCredentials(text: string): string {
 
 /** Describes an error and its causes in one line. A message such as `fetch failed` is useless without its cause. */
 export function reasonOf(error: unknown): string {
-  if (!isError(error)) return shown(error);
+  if (!isError(error)) return describeValue(error);
   if (isAggregateError(error) && error.message === '') {
     return error.errors.map(reasonOf).join('; ');
   }
@@ -92,7 +92,7 @@ export function reasonOf(error: unknown): string {
   return message.includes(reason) ? message : `${message}: ${reason}`;
 }
 
-function shown(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null) return 'an object without a status';
   return typeof value === 'function' ? 'a function' : String(value);
 }
@@ -102,6 +102,6 @@ function textOf(value: unknown): string {
   try {
     return JSON.stringify(value) ?? String(value);
   } catch {
-    return shown(value);
+    return describeValue(value);
   }
 }

@@ -5,7 +5,7 @@ import { parseIp } from '../../model/addresses/address.ts';
 import { errorMessage } from '../../utils/error-message.ts';
 import { isAbsence } from '../../seeds/dns-servers.ts';
 import type { NameResolver } from '../../seeds/name-resolver.ts';
-import { shownAddress, shownValue } from '../../system/secrets/secrets.ts';
+import { redactAddress, redactValue } from '../../system/secrets/secrets.ts';
 import { within } from '../../system/time/within.ts';
 import { abortable } from '../abort.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
@@ -102,7 +102,7 @@ async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promi
   const literal = parseIp(host);
   // Do not send such a text to a DNS server. It is often a URL or a setting, which might contain a secret.
   if (literal === undefined && !hostName.test(host)) {
-    const address = shownAddress(wanted.address);
+    const address = redactAddress(wanted.address);
     const text = `${address} is no host name`;
     return { targets: [], unknown: [{ address, text, remedy: urlRemedy(wanted.address) }] };
   }
@@ -163,7 +163,7 @@ interface WantedAddress {
 export function checkAddresses(addresses: readonly string[]): void {
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > joinAddressesMax) {
     const remedy = `Give a list of 1 to ${joinAddressesMax} addresses, such as ['127.0.0.1:7946'].`;
-    throw optionError('addresses', shownValue(addresses), remedy);
+    throw optionError('addresses', redactValue(addresses), remedy);
   }
   for (const address of addresses) parseAddress(address);
 }
@@ -173,7 +173,7 @@ function parseAddress(address: unknown): WantedAddress {
   if (wanted !== undefined) return wanted;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port' or an IPv6 address, if wanted after 'name/'.";
-  throw optionError('addresses', shownValue(address), urlRemedy(address) ?? remedy);
+  throw optionError('addresses', redactValue(address), urlRemedy(address) ?? remedy);
 }
 
 /** Names the cause if an invalid address is a URL. Returns `undefined` for any other value. */
@@ -206,8 +206,8 @@ export function hasUsableHost(text: string): boolean {
 }
 
 /** Returns an address for the log or an error. Shortens any other text, because it might contain a secret. */
-export function shownSeed(text: string): string {
-  return hasUsableHost(text) && !/[=?]/.test(text) ? text : shownAddress(text);
+export function redactSeed(text: string): string {
+  return hasUsableHost(text) && !/[=?]/.test(text) ? text : redactAddress(text);
 }
 
 /** Whether a string is a valid address for `join`. */

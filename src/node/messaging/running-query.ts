@@ -2,7 +2,7 @@
 
 import type { QueryOutcome } from '../../core/messaging/query-summary.ts';
 import { Deferred } from '../../utils/deferred.ts';
-import { shownRecord } from '../../streams/json.ts';
+import { serializableRecord } from '../../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
 /** Maximum number of unread answers per query. Further answers are dropped. The same limit applies to unread acks. */
@@ -145,7 +145,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
       this.#options.undecodable({ from, payload }, error);
       return;
     }
-    this.#count(this.#answers.push(shownRecord({ from, value, payload })));
+    this.#count(this.#answers.push(serializableRecord({ from, value, payload })));
   }
 
   #count(wasBuffered: boolean): void {

@@ -7,7 +7,7 @@ import type { FactKind } from '../../model/members/fact.ts';
 import type { Member } from '../../model/members/member.ts';
 import { parseTime } from '../../options/point-in-time.ts';
 import type { PointInTime } from '../../options/point-in-time.ts';
-import { shownMap } from '../../streams/json.ts';
+import { serializableMap } from '../../streams/json.ts';
 import { optionError, refuseUnknown } from '../options/option-values.ts';
 
 /** The filters of `node.history`. A recorded change is returned only if it matches all filters. */
@@ -52,7 +52,7 @@ export function membersAt(journal: Journal, time: PointInTime): ReadonlyMap<stri
   }
   const members = journal.at(at);
   for (const [name, { memberState }] of members) if (memberState === 'none') members.delete(name);
-  return shownMap(members);
+  return serializableMap(members);
 }
 
 // All kinds of recorded changes. An object is used instead of an array, so that the compiler detects a missing kind.

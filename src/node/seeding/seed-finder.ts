@@ -6,7 +6,7 @@ import type { JoinTarget } from '../../core/input.ts';
 import { formatAddress } from '../../model/addresses/address.ts';
 import { shuffle } from '../../utils/random.ts';
 import { processNow } from '../../system/time/process-now.ts';
-import { shownAddress } from '../../system/secrets/secrets.ts';
+import { redactAddress } from '../../system/secrets/secrets.ts';
 import type { OpenResolver } from '../../seeds/name-resolver.ts';
 import type { Seeker, SeedSource } from '../../seeds/source.ts';
 import { abortable } from '../abort.ts';
@@ -115,6 +115,6 @@ export function snapshotFinder(
 function noAddress(seed: string): UnresolvedAddress {
   const remedy = urlRemedy(seed);
   // A URL can contain a password.
-  const shown = remedy === undefined ? seed : shownAddress(seed);
+  const shown = remedy === undefined ? seed : redactAddress(seed);
   return { address: JSON.stringify(shown.slice(0, 80)), text: 'it is no address', remedy };
 }

@@ -6,11 +6,11 @@ import { boolean, duration, integer, readOptions } from '../../options/option-ta
 import type { OptionTable } from '../../options/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
-import { shownAddress, shownValue } from '../../system/secrets/secrets.ts';
+import { redactAddress, redactValue } from '../../system/secrets/secrets.ts';
 import {
   hasUsableHost,
   hostOf,
-  shownSeed,
+  redactSeed,
   urlRemedy,
   withRemedy,
 } from '../joining/address-resolver.ts';
@@ -76,7 +76,7 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
 function parseSources(option: string, seeds: unknown = []): readonly SeedSource[] {
   if (Array.isArray(seeds) && seeds.length <= seedsMax) return sourcesOf(seeds);
   const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
-  throw optionError(option, typeof seeds === 'string' ? '(a string)' : shownValue(seeds), remedy);
+  throw optionError(option, typeof seeds === 'string' ? '(a string)' : redactValue(seeds), remedy);
 }
 
 /**
@@ -93,7 +93,7 @@ function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
       sources.push(checked(providerSource(seed)));
     else if (typeof seed !== 'string' || host === undefined) throw noSeed(seed);
     else if (parseIp(host) !== undefined) addresses.push(seed.trim());
-    else sources.push(listSource(shownSeed(seed.trim()), [seed.trim()], !isLoopback(host)));
+    else sources.push(listSource(redactSeed(seed.trim()), [seed.trim()], !isLoopback(host)));
   }
   if (addresses.length > 0) sources.unshift(listSource('addresses', addresses, false));
   return withUniqueNames(sources);
@@ -123,7 +123,7 @@ function checked(source: SeedSource): SeedSource {
   const lookUp: SeedSource['lookUp'] = async (signal, seeker) => {
     const words = await source.lookUp(signal, seeker);
     if (words.length === 0 || words.some(hasUsableHost)) return words;
-    const shown = words.slice(0, wordsShownMax).map(shownAddress).join(' ').slice(0, 80);
+    const shown = words.slice(0, wordsShownMax).map(redactAddress).join(' ').slice(0, 80);
     const text = `its answer has no address, and begins with ${shown.replaceAll(/\p{Cc}/gu, ' ')}`;
     throw new Error(withRemedy(text, urlRemedy(words[0])));
   };
@@ -146,5 +146,5 @@ function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] 
 function noSeed(seed: unknown): Error {
   const remedy =
     "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";
-  return optionError('seeds', shownValue(seed), urlRemedy(seed) ?? remedy);
+  return optionError('seeds', redactValue(seed), urlRemedy(seed) ?? remedy);
 }

@@ -38,7 +38,7 @@ export function nodeChecks(
 export function nodeRecordChecks(node: string, context: ShapeContext): readonly HealthCheck[] {
   const record = context.nodeRecord(node);
   if (record === undefined) return [];
-  const checks = record.checks.map((check) => shown(check, record, context));
+  const checks = record.checks.map((check) => toConsulCheck(check, record, context));
   const { nodeMaintenanceReason: reason } = record;
   if (reason !== undefined) {
     const notes = reason || noReason('node');
@@ -53,7 +53,7 @@ export function serviceChecks(
   context: ShapeContext,
 ): readonly HealthCheck[] {
   const { node, id } = instance;
-  const checks = instance.checks.map((check) => shown(check, instance, context));
+  const checks = instance.checks.map((check) => toConsulCheck(check, instance, context));
   const notes = maintenanceReason(instance, context);
   if (notes !== undefined) {
     const name = 'Service Maintenance Mode';
@@ -97,7 +97,11 @@ function serfStatus(member: Member, hasStaleServices: boolean): CheckStatus {
 const out = { status: 'critical', type: 'maintenance' } as const;
 
 /** Converts a check to Consul's format. Outputs are not gossiped, so a check of another node has an empty output. */
-function shown(check: CheckSummary, instance: ServiceInstance, context: ShapeContext): Check {
+function toConsulCheck(
+  check: CheckSummary,
+  instance: ServiceInstance,
+  context: ShapeContext,
+): Check {
   const { name, status, id = name, title, notes = '', kind = '' } = check;
   const last = context.own.outputOf(instance, name);
   // Hide the output if the check's status has changed since the output was recorded.

@@ -1,6 +1,6 @@
 /** Serf's RPC protocol, version 1: its commands, and the schemas of requests, responses and stream records. */
 
-import { shownMap } from '../../streams/json.ts';
+import { serializableMap } from '../../streams/json.ts';
 import {
   bool,
   bytesOrNull,
@@ -192,7 +192,7 @@ function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | nu
     ...shape,
     read: (reader) => {
       const map = shape.read(reader);
-      return map === null ? null : shownMap(map);
+      return map === null ? null : serializableMap(map);
     },
   };
 }

@@ -14,7 +14,7 @@ import type {
   ShownServiceHistory,
   ShownThen,
 } from './protocol.ts';
-import { shownNode } from './shown.ts';
+import { toShownNode } from './shown.ts';
 import type { UiSources } from './ui-sources.ts';
 
 type DataRoute = (query: URLSearchParams, isStranger: boolean) => Promise<unknown>;
@@ -98,7 +98,7 @@ function nodesAt(time: number, { node }: UiSources): readonly NodeThen[] {
   const timeline = new Timeline({ base, since }, node.name);
   timeline.read(0);
   return [...node.at(time).values()].map((member) => {
-    const { tags: _tags, ...shown } = shownNode(member, timeline);
+    const { tags: _tags, ...shown } = toShownNode(member, timeline);
     return shown;
   });
 }

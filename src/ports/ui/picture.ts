@@ -20,7 +20,7 @@ import type {
   ShownPartitions,
   ShownStep,
 } from './protocol.ts';
-import { keyOf, shownInstance, shownNode } from './shown.ts';
+import { keyOf, toShownInstance, toShownNode } from './shown.ts';
 
 export interface PictureSources {
   readonly node: Pick<FolkmootNode, 'name' | 'members' | 'journal'>;
@@ -100,7 +100,7 @@ export class Picture {
       observer: node.name,
       release,
       datacenter,
-      nodes: [...node.members.values()].map((member) => shownNode(member, this.#timeline)),
+      nodes: [...node.members.values()].map((member) => toShownNode(member, this.#timeline)),
       instances: instances.map((instance) => this.#shown(instance)),
       partitions: this.#partitionsOf(this.#services),
       steps: this.#latest,
@@ -120,7 +120,7 @@ export class Picture {
       kind: 'changes',
       now: now(),
       nodes: members.flatMap(([, member]) =>
-        member === undefined ? [] : [shownNode(member, this.#timeline)],
+        member === undefined ? [] : [toShownNode(member, this.#timeline)],
       ),
       goneNodes: members.flatMap(([name, member]) => (member === undefined ? [name] : [])),
       partitions: this.#partitionsOf([...this.#touchedServices]),
@@ -138,7 +138,7 @@ export class Picture {
 
   #shown(instance: ServiceInstance): ShownInstance {
     const isAnyAvoided = this.#avoidances.size > 0;
-    return shownInstance(
+    return toShownInstance(
       instance,
       isAnyAvoided ? this.#avoidances.get(placeOf(instance)) : undefined,
     );

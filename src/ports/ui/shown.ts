@@ -11,7 +11,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
 
-export function shownNode(member: Member, timeline: Timeline): ShownNode {
+export function toShownNode(member: Member, timeline: Timeline): ShownNode {
   const { name, ip, port, status, tags } = member;
   return {
     name,
@@ -24,7 +24,7 @@ export function shownNode(member: Member, timeline: Timeline): ShownNode {
   };
 }
 
-export function shownInstance(
+export function toShownInstance(
   instance: ServiceInstance,
   avoidance: Avoidance | undefined,
 ): ShownInstance {

@@ -24,7 +24,7 @@ import type { OptionTable, OptionValues } from '../../options/option-table.ts';
 import type { CheckStatus } from '../../model/services/service.ts';
 import { timerMsMax } from '../../utils/timer.ts';
 import { parseInteger } from '../../options/parse-option.ts';
-import { shownValue } from '../../system/secrets/secrets.ts';
+import { redactValue } from '../../system/secrets/secrets.ts';
 import { limits } from '../../wire/limits.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput, CheckOptions } from './check-input.ts';
@@ -104,7 +104,7 @@ export function resolveChecks(
   registryLimits: { readonly checksMax: number } & OptionNaming,
 ): ResolvedChecks {
   if (!Array.isArray(input))
-    throw optionError('checks', shownValue(input), 'Give a list of checks.');
+    throw optionError('checks', redactValue(input), 'Give a list of checks.');
   assertWithin(registryLimits, 'checksMax', input.length, 'Give fewer checks.');
   const specs = new Map<string, CheckSpec>();
   const functions = new Map<string, CheckFunction>();
@@ -145,7 +145,7 @@ export function checkNames(checks: readonly CheckInput[]): readonly string[] {
 /** Finds the kind of a check, and refuses options that this kind does not take. */
 function kindOf(option: string, input: unknown): CheckKind {
   if (typeof input !== 'object' || input === null) {
-    throw optionError(option, shownValue(input), "Give a check, such as { http: '/health' }.");
+    throw optionError(option, redactValue(input), "Give a check, such as { http: '/health' }.");
   }
   const found = kinds.filter((kind) => checkKinds[kind].key in input);
   const [kind] = found;

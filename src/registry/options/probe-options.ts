@@ -22,7 +22,7 @@ import type { CheckKind, checkKinds } from '../../model/checks/check-kinds.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
 import { isObject } from '../../utils/is-object.ts';
 import { parseBoolean, parseInteger } from '../../options/parse-option.ts';
-import { shownValue } from '../../system/secrets/secrets.ts';
+import { redactValue } from '../../system/secrets/secrets.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
 import { isText, nonEmptyText, parseTexts } from './service-values.ts';
@@ -53,7 +53,7 @@ const httpOptions = {
   method: {
     parse: orDefault(
       'GET',
-      matching(/^[!#$%&'*+.^_`|~\w-]+$/, "Give a method, such as 'HEAD'.", shownValue),
+      matching(/^[!#$%&'*+.^_`|~\w-]+$/, "Give a method, such as 'HEAD'.", redactValue),
     ),
   },
   headers: { parse: orDefault({}, parseHeaders) },
@@ -85,7 +85,7 @@ const scriptOptions = {
 } satisfies OptionTable<Input<'script'>>;
 
 const functionOptions = {
-  run: { parse: callable('Give a function.', shownValue) },
+  run: { parse: callable('Give a function.', redactValue) },
 } satisfies OptionTable<Input<'function'>>;
 
 const parsers: {
@@ -127,7 +127,7 @@ function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe
   if (!isHttpUrl(url)) {
     throw optionError(
       `${option}.http`,
-      shownValue(http),
+      redactValue(http),
       "Give 'http://…' or 'https://…', or a path such as '/health' for the service's own address.",
     );
   }
@@ -222,7 +222,7 @@ function parseTarget(
   if (/^[^@?=]+$/.test(host) && port !== undefined && port > 0) return { host, port };
   throw optionError(
     option,
-    shownValue(input),
+    redactValue(input),
     "Give 'host:port', or true for the service's own address.",
   );
 }
@@ -231,7 +231,7 @@ function withPort(option: string, input: unknown, own: OwnAddress): OwnAddress {
   if (own.port > 0) return own;
   throw optionError(
     option,
-    shownValue(input),
+    redactValue(input),
     'The service has no port. Give one, or the whole address here.',
   );
 }

@@ -8,7 +8,7 @@ import type { OptionNaming } from '../../options/option-name.ts';
 import { checked } from '../../options/option-table.ts';
 import type { Parse } from '../../options/option-table.ts';
 import { isServiceName, serviceNameLengthMax } from '../../model/services/service.ts';
-import { shownValue } from '../../system/secrets/secrets.ts';
+import { redactValue } from '../../system/secrets/secrets.ts';
 
 /** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */
 export const zoneBytesMax = 63;
@@ -75,7 +75,11 @@ export function parseText(
 export function parseTexts(option: string, value: unknown): Readonly<Record<string, string>> {
   if (!isObject(value)) {
     const remedy = "Give an object of strings, such as { role: 'leader' }.";
-    throw optionError(option, typeof value === 'string' ? '(a string)' : shownValue(value), remedy);
+    throw optionError(
+      option,
+      typeof value === 'string' ? '(a string)' : redactValue(value),
+      remedy,
+    );
   }
   const entries = Object.entries(value);
   for (const [key, text] of entries) {

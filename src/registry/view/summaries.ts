@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import { shownMap } from '../../streams/json.ts';
+import { serializableMap } from '../../streams/json.ts';
 import { stateObservable } from '../../streams/state-observable.ts';
 import type { ServiceSummary } from '../api.ts';
 import type { ServiceChanges, ServiceIndex } from './service-index.ts';
@@ -33,7 +33,7 @@ export class ServiceSummaries {
   get services(): Summaries {
     if (this.#listed !== undefined) return this.#listed;
     const sorted = [...this.#byName.values()].sort((a, b) => (a.service < b.service ? -1 : 1));
-    return (this.#listed = shownMap(new Map(sorted.map((one) => [one.service, one]))));
+    return (this.#listed = serializableMap(new Map(sorted.map((one) => [one.service, one]))));
   }
 
   #update(services: Iterable<string>): boolean {

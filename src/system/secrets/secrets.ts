@@ -3,13 +3,13 @@
 import { Buffer } from 'node:buffer';
 
 /** Removes the credentials, the query values and the fragment of a URL. The URL does not have to be valid. */
-export function shownUrl(text: string): string {
+export function redactUrl(text: string): string {
   // A password with a special character, such as `/` or `?`, makes a URL invalid. So cut at the last `@`.
   const { protocol, host, pathname, search } = URL.parse(text) ?? noUrl;
-  if (host !== '') return `${protocol}//${host}${pathname}${shownQuery(search)}`;
+  if (host !== '') return `${protocol}//${host}${pathname}${redactQuery(search)}`;
   const [, path = '', query = ''] =
     /^([^?#]*)([^#]*)/s.exec(text.replace(/^([a-z][\w+.-]*:\/\/)?.*@/is, '$1')) ?? [];
-  return `${path}${shownQuery(query)}`;
+  return `${path}${redactQuery(query)}`;
 }
 
 /** Removes the login from the URL of a registry, also one that is mistaken for a setting. The real settings stay. */
@@ -22,7 +22,7 @@ export function withoutLogin(url: string): string {
 const noUrl = { protocol: '', host: '', pathname: '', search: '' };
 
 /** Keeps the names of a query. A part without a value can be a token itself, as in `?f81d4fae` or `?c2VjcmV0==`. */
-function shownQuery(search: string): string {
+function redactQuery(search: string): string {
   if (search === '') return '';
   const parts = search.slice(1).split('&');
   const names = parts.map((part) => /^[\w.[\]-]+=(?=[^=])/.exec(part)?.[0]);
@@ -37,17 +37,17 @@ function shownQuery(search: string): string {
  * Returns as much of a mistyped address as the user needs to find it. The text might really be a URL, a command or a
  * provider's settings, so the result has no credentials, arguments or values.
  */
-export function shownAddress(text: string): string {
+export function redactAddress(text: string): string {
   if (/^\s*(?:[a-z]+ [a-z]+|[\d.:,; ]+)\s*$/.test(text)) return text;
   const [first = '', ...rest] = text.trim().split(/\s+/);
   const isSetting = /^[^?]*=/.test(first);
-  const shown = isSetting ? shownUrl(first.replace(/=.*/, '=…')) : shownUrl(first);
+  const shown = isSetting ? redactUrl(first.replace(/=.*/, '=…')) : redactUrl(first);
   return rest.length === 0 || isSetting ? shown : `${shown} …`;
 }
 
 /** Returns the part of a wrong value that an error may keep. Of a list or an object, only the type is left. */
-export function shownValue(value: unknown): unknown {
-  if (typeof value === 'string') return shownAddress(value);
+export function redactValue(value: unknown): unknown {
+  if (typeof value === 'string') return redactAddress(value);
   if (typeof value !== 'object' || value === null) return value;
   return Array.isArray(value) ? [] : {};
 }

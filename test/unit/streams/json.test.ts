@@ -7,7 +7,7 @@ import pino from 'pino';
 import { describe, expect, it } from 'vitest';
 import { Inbox } from '../../../src/node/messaging/inbox.ts';
 import { streamEvent } from '../../../src/ports/rpc/client/stream-event.ts';
-import { shownMap, shownRecord } from '../../../src/streams/json.ts';
+import { serializableMap, serializableRecord } from '../../../src/streams/json.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact, fold } from '../../support/engine/facts.ts';
 
@@ -101,7 +101,7 @@ describe('in JSON', () => {
 it('a value with toJSON is still cloned and compared as a plain value', () => {
   const tags = (): Map<string, string> => new Map([['__proto__', 'web']]);
   const bytes = (): Uint8Array => Uint8Array.of(1, 2);
-  const value = shownRecord({ tags: shownMap(tags()), meta: bytes() });
+  const value = serializableRecord({ tags: serializableMap(tags()), meta: bytes() });
   const plain = { tags: tags(), meta: bytes() };
   expect(value).toStrictEqual(plain);
   assert.deepEqual(value, plain);

@@ -7,7 +7,7 @@ import type { Coordinate } from '../../../coordinates/coordinate.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { refuseCallback, refuseNonObject } from '../../../options/known-options.ts';
 import { admitSignal } from '../../../node/abort.ts';
-import { shownRecord } from '../../../streams/json.ts';
+import { serializableRecord } from '../../../streams/json.ts';
 import { coordinateOf, keyReport } from '../answers.ts';
 import type { RpcKeyReport } from '../answers.ts';
 import type { LogLevel } from '../log-level.ts';
@@ -209,7 +209,7 @@ export class RpcClient implements AsyncDisposable {
         if (From === '') return undefined;
         if (Type === 'ack') return subscriber.next({ kind: 'ack', from: From });
         return subscriber.next(
-          shownRecord({ kind: 'response', from: From, payload: Payload ?? noBytes }),
+          serializableRecord({ kind: 'response', from: From, payload: Payload ?? noBytes }),
         );
       },
       ended: (error) => subscriber.error(error),

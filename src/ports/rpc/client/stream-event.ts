@@ -1,6 +1,6 @@
 /** The events that an agent's stream emits. */
 
-import { shownRecord } from '../../../streams/json.ts';
+import { serializableRecord } from '../../../streams/json.ts';
 import type { MemberEventKind } from '../event-filter.ts';
 import type { StreamRecord } from '../protocol.ts';
 import { agentMember } from './agent-member.ts';
@@ -44,10 +44,10 @@ export function streamEvent(
     case 'member-reap':
       return { kind, members: (record.Members ?? []).map(agentMember) };
     case 'user':
-      return shownRecord({ kind, name, payload, time, coalesce: record.Coalesce });
+      return serializableRecord({ kind, name, payload, time, coalesce: record.Coalesce });
     case 'query': {
       const id = Number(record.ID);
-      return shownRecord({
+      return serializableRecord({
         kind,
         id,
         name,

@@ -5,7 +5,7 @@ import { seconds } from '../line.ts';
 import type { Line } from '../line.ts';
 import { traitsOf } from '../line-kinds.ts';
 import type { Run } from '../run.ts';
-import { spaced } from '../shown-text.ts';
+import { spaced } from '../format-text.ts';
 import type { Timeline } from '../timeline.ts';
 import { fold } from './fold.ts';
 import type { Row } from './fold.ts';

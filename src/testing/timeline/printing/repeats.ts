@@ -1,6 +1,6 @@
 /** Marks the entries that say the same as another one: retries, and things that were done twice. */
 
-import { ellipsis } from '../shown-text.ts';
+import { ellipsis } from '../format-text.ts';
 import type { Entry, Mark } from './entries.ts';
 import { commonest } from './commonest.ts';
 

@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 
 import { ownCheckHeader } from '../../../model/checks/check-kinds.ts';
 import { hideSecrets } from '../secrets.ts';
-import { shownText, spaced } from '../shown-text.ts';
+import { formatText, spaced } from '../format-text.ts';
 
 /** Node.js accepts no longer head of an HTTP message by default. */
 const headBytes = 16 * 1024;
@@ -82,8 +82,8 @@ export class HttpReader {
       this.#expectBody(text, status !== undefined);
     const own = headers.filter((header) => !commonHeader.test(header));
     return {
-      start: shownText(start),
-      headers: shownText(spaced(...own.map((header) => `[${header}]`))),
+      start: formatText(start),
+      headers: formatText(spaced(...own.map((header) => `[${header}]`))),
       isOwnCheck: own.some((header) => header.startsWith(ownCheckHeader)),
     };
   }

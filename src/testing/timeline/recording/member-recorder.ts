@@ -7,7 +7,7 @@ import { eventKinds } from '../../nodes/member-event.ts';
 import { describeTags } from '../../tracing/describe.ts';
 import type { Line } from '../line.ts';
 import type { Run } from '../run.ts';
-import { shownText } from '../shown-text.ts';
+import { formatText } from '../format-text.ts';
 
 /** In this time after its start, a server sees all the others join. A later join gets a line. */
 const firstJoinsMs = 500;
@@ -82,6 +82,6 @@ export class MemberRecorder {
   }
 
   #add(kind: 'member' | 'state', text: string): Line {
-    return this.#run.add({ kind, server: this.#server, text: shownText(text) });
+    return this.#run.add({ kind, server: this.#server, text: formatText(text) });
   }
 }

@@ -8,7 +8,7 @@ import { errorMessage } from '../../../utils/error-message.ts';
 import { cutShort, duration } from '../line.ts';
 import type { Outcome } from '../line.ts';
 import type { Run } from '../run.ts';
-import { shownText } from '../shown-text.ts';
+import { formatText } from '../format-text.ts';
 
 /** One process of a server, and the run that records it. */
 export interface RecordedProcess {
@@ -40,9 +40,9 @@ export function recordPartitionCalls(
     const returned = (): void =>
       signal.aborted ? unusual('aborted') : end({ text: `done ${took()}`, pattern: 'done' });
     const failed = (error: unknown): void =>
-      unusual(signal.aborted ? 'aborted' : `failed: ${shownText(errorMessage(error))}`);
+      unusual(signal.aborted ? 'aborted' : `failed: ${formatText(errorMessage(error))}`);
     endListeners.add(died);
-    run.add({ kind: 'partition', server, text: shownText(text), outcome: () => outcome });
+    run.add({ kind: 'partition', server, text: formatText(text), outcome: () => outcome });
     try {
       const result = call();
       // The `then` of any other object may start its work a second time.

@@ -8,7 +8,7 @@ import { decodeClaim } from '../../../registry/partitions/claim.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import { lifetimeOf } from '../../../registry/serving/lifetime.ts';
 import type { InstanceChange } from '../../../registry/view/service-index.ts';
-import { shownText } from '../shown-text.ts';
+import { formatText } from '../format-text.ts';
 import { recordPartitionCalls } from './partition-recorder.ts';
 import type { RecordedProcess } from './partition-recorder.ts';
 
@@ -42,7 +42,7 @@ function watch(process: RecordedProcess, registry: ServiceRegistry): void {
     // What a server registers is shown once, on that server.
     const isOwnData = instance.node === server && describeData(instance).length > 0;
     if (isOpening && !isOwnData) return run.omit('listing');
-    run.add({ kind: 'state', server, text: shownText(`registry: ${nameOf(instance)}: ${state}`) });
+    run.add({ kind: 'state', server, text: formatText(`registry: ${nameOf(instance)}: ${state}`) });
   };
   registry.changed$.subscribe((services) => {
     for (const changes of services.values()) changes.forEach(record);

@@ -2,7 +2,7 @@
 
 import { Buffer } from 'node:buffer';
 
-import { shownData, shownText, spaced } from '../shown-text.ts';
+import { formatData, formatText, spaced } from '../format-text.ts';
 
 const controlFrames = new Map([
   [0x8, '(close frame)'],
@@ -11,15 +11,15 @@ const controlFrames = new Map([
 ]);
 
 /** Falls back to the bytes if `data` does not consist of whole frames. */
-export function shownFrames(data: Buffer): string {
+export function formatFrames(data: Buffer): string {
   const texts: string[] = [];
   for (let rest = data; rest.length > 0;) {
     const frame = readFrame(rest);
-    if (frame === undefined) return shownData(data);
-    texts.push(spaced(controlFrames.get(frame.opcode), shownData(frame.payload)));
+    if (frame === undefined) return formatData(data);
+    texts.push(spaced(controlFrames.get(frame.opcode), formatData(frame.payload)));
     rest = rest.subarray(frame.bytes);
   }
-  return texts.length > 1 ? shownText(texts.join(' ')) : texts.join('');
+  return texts.length > 1 ? formatText(texts.join(' ')) : texts.join('');
 }
 
 /** RFC 6455, section 5.2, has the layout. */

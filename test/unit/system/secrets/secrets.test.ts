@@ -9,8 +9,8 @@ import { parseSeeds } from '../../../../src/node/seeding/seed-options.ts';
 import { resolveChecks } from '../../../../src/registry/options/check-options.ts';
 import {
   secretsOfEnvironment,
-  shownAddress,
-  shownUrl,
+  redactAddress,
+  redactUrl,
   withoutOwnSecrets,
   withoutSecrets,
 } from '../../../../src/system/secrets/secrets.ts';
@@ -35,13 +35,13 @@ it.each([
   ['me:hush@db:5432', 'db:5432'],
   ['/up?hush', '/up?…'],
 ])('the URL %s is shown as %s', (url, shown) => {
-  expect(shownUrl(url)).toBe(shown);
+  expect(redactUrl(url)).toBe(shown);
 });
 
 it.each(['', 'a:b:c', '10.0.1', '10.0.0.1 10.0.0.2', '[::1', 'web:99999'])(
   'the mistyped address %j is shown whole',
   (text) => {
-    expect(shownAddress(text)).toBe(text);
+    expect(redactAddress(text)).toBe(text);
   },
 );
 

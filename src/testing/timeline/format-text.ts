@@ -24,21 +24,21 @@ const control = /[^\P{Cc}\t\r\n]/u;
 /** A shorter row of printable bytes in binary data is likely to be a number. */
 const embeddedText = /([ -~]{6,})/;
 
-export function shownText(text: string): string {
+export function formatText(text: string): string {
   // The copy lets go of a long text, which a slice would keep in memory.
   const short = Buffer.from(clipped(hideSecrets(text.replaceAll(colours, '')))).toString();
   return escaped(short.replaceAll('\r', String.raw`\r`).replaceAll('\n', String.raw`\n`));
 }
 
 /** Shows text as it is, and binary data in hex, such as `<01 00 2a>`. */
-export function shownData(data: Uint8Array): string {
+export function formatData(data: Uint8Array): string {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   const text = isUtf8(bytes) ? bytes.toString() : undefined;
-  if (text === undefined || control.test(text)) return shownBinary(bytes);
+  if (text === undefined || control.test(text)) return formatBinary(bytes);
   // Bytes such as 0x0a alone would look like nothing.
-  if (text.trim() === '') return shownBinary(bytes);
+  if (text.trim() === '') return formatBinary(bytes);
   // A header is known by its line break.
-  return shownText(hideSecrets(text).replace(/\r?\n\r?\n$|\r?\n$/, ''));
+  return formatText(hideSecrets(text).replace(/\r?\n\r?\n$|\r?\n$/, ''));
 }
 
 /** Joins the parts that are not empty. */
@@ -54,7 +54,7 @@ function clipped(text: string): string {
 }
 
 /** Text within the data stays text, as in a frame that has a length and then JSON. */
-function shownBinary(bytes: Buffer): string {
+function formatBinary(bytes: Buffer): string {
   const parts: string[] = [];
   let hexLeft = hexBytes;
   let shownBytes = 0;
