@@ -7,7 +7,7 @@ import { placeOf } from '../src/model/services/place.ts';
 import { avoidanceText } from '../src/model/services/avoidance.ts';
 import { instanceStatusOf, troubleOf } from '../src/model/services/service-summary.ts';
 import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts';
-import type { OutputsAnswer } from '../src/model/services/status-history.ts';
+import type { OutputsResponse } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
 import { checkText, LastResults, Outputs, withoutColours } from './outputs.tsx';
@@ -17,7 +17,7 @@ import { unloaded } from './use-answer.ts';
 import type { Loaded } from './use-answer.ts';
 
 /** What the owners have answered, by the place of the instance. */
-export type Answers = ReadonlyMap<string, Loaded<OutputsAnswer>>;
+export type Answers = ReadonlyMap<string, Loaded<OutputsResponse>>;
 
 /** The records whose checks explain an instance's status: its own, and its node's if one of those fails. */
 export function checkedOf(
@@ -72,7 +72,7 @@ function callersText({ avoidance }: ShownInstance, cluster: ShownCluster): strin
 /** Says how long a troubled instance has had its status. Returns `''` if that is unknown. */
 function ageText(
   instance: ShownInstance,
-  loaded: Loaded<OutputsAnswer> | undefined,
+  loaded: Loaded<OutputsResponse> | undefined,
   cluster: ShownCluster,
 ): string {
   const member = cluster.nodes.get(instance.node);
@@ -108,7 +108,7 @@ export function InstanceRows({
   const [own = unloaded, nodes = unloaded] = checked.map((one) => answers.get(placeOf(one)));
   const age = ageText(instance, own, cluster);
   const callers = callersText(instance, cluster);
-  const outputsOf = (one: ShownInstance, loaded: Loaded<OutputsAnswer>): JSX.Element =>
+  const outputsOf = (one: ShownInstance, loaded: Loaded<OutputsResponse>): JSX.Element =>
     instance.nodeStatus === 'failed' ? (
       <LastResults instance={one} />
     ) : (

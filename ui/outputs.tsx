@@ -3,7 +3,7 @@
 import type { JSX } from 'preact';
 
 import { changesText } from '../src/model/services/status-history.ts';
-import type { OutputsAnswer, StatusChange } from '../src/model/services/status-history.ts';
+import type { OutputsResponse, StatusChange } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Mark, Progress, When } from './parts.tsx';
 import { useAnswer } from './use-answer.ts';
@@ -15,7 +15,7 @@ const againMs = 5_000;
 const changesShown = 5;
 
 /** Polls the owner of an instance. */
-export function useOutputs({ node, id, checks }: ShownInstance): Loaded<OutputsAnswer> {
+export function useOutputs({ node, id, checks }: ShownInstance): Loaded<OutputsResponse> {
   return useAnswer('outputs', { node, id }, againMs, checks);
 }
 
@@ -32,7 +32,7 @@ export function withoutColours(output: string): string {
 
 interface OutputsProps {
   readonly instance: ShownInstance;
-  readonly loaded: Loaded<OutputsAnswer>;
+  readonly loaded: Loaded<OutputsResponse>;
 }
 
 /** The checks of an instance whose node has failed, and so cannot be asked. */

@@ -27,7 +27,7 @@ type Headers = IncomingHttpHeaders & IncomingHttpStatusHeader;
 type GrpcProbe = Extract<CheckProbe, { kind: 'grpc' }>;
 
 /** A gRPC response. `headers` includes the trailers. `body` is the message with its frame header. */
-interface Answer {
+interface GrpcResponse {
   readonly headers: Headers;
   readonly body: Buffer;
 }
@@ -47,7 +47,11 @@ export async function runGrpcProbe(
   }
 }
 
-async function answerOf(probe: GrpcProbe, signal: AbortSignal, closer: Closer): Promise<Answer> {
+async function answerOf(
+  probe: GrpcProbe,
+  signal: AbortSignal,
+  closer: Closer,
+): Promise<GrpcResponse> {
   const { host, port, tls } = probe;
   const authority = `${host.includes(':') ? `[${host}]` : host}:${port}`;
   const target = { host, port, lookup: lookUpUntil(signal) };
@@ -65,9 +69,9 @@ async function answerOf(probe: GrpcProbe, signal: AbortSignal, closer: Closer): 
   const abort = (): void => session.destroy(signal.reason as Error);
   signal.addEventListener('abort', abort, { once: true });
   try {
-    const answer = await called(session, probe.service);
+    const response = await called(session, probe.service);
     closer.closeSession(session, await connected);
-    return answer;
+    return response;
   } catch (error) {
     session.destroy();
     throw error;
@@ -76,7 +80,7 @@ async function answerOf(probe: GrpcProbe, signal: AbortSignal, closer: Closer): 
   }
 }
 
-function called(session: ClientHttp2Session, service: string): Promise<Answer> {
+function called(session: ClientHttp2Session, service: string): Promise<GrpcResponse> {
   return new Promise((resolve, reject) => {
     session.once('error', reject);
     session.once('close', () => reject(new Error('the connection was closed')));
@@ -95,7 +99,7 @@ function called(session: ClientHttp2Session, service: string): Promise<Answer> {
 
 function collect(
   stream: ClientHttp2Stream,
-  resolve: (answer: Answer) => void,
+  resolve: (response: GrpcResponse) => void,
   reject: (error: Error) => void,
 ): void {
   let headers: Headers = {};
@@ -117,7 +121,7 @@ function collect(
   });
 }
 
-function judged(what: string, { headers, body }: Answer): CheckOutcome {
+function judged(what: string, { headers, body }: GrpcResponse): CheckOutcome {
   const httpStatus = headers[':status'];
   if (httpStatus !== 200) return critical(what, `HTTP status ${httpStatus}`);
   const code = headers['grpc-status'];

@@ -14,8 +14,8 @@ import { unpooled } from '../system/unpooled.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { Closer } from './closer.ts';
-import { AnswerReader, checkBodyBytesMax, statusOf } from './http-answer.ts';
-import type { HttpAnswer } from './http-answer.ts';
+import { ResponseReader, checkBodyBytesMax, statusOf } from './http-response.ts';
+import type { HttpResponse } from './http-response.ts';
 import { lookUpUntil } from './look-up.ts';
 import { tlsOptions } from './tls-options.ts';
 
@@ -41,7 +41,7 @@ export async function exchange(
   probe: HttpProbe,
   signal: AbortSignal,
   closer: Closer,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   signal.throwIfAborted();
   const { url, http1Bytes } = requests.getOrInsertComputed(probe, requestOf);
   const socket = open(url, probe, signal);
@@ -52,13 +52,13 @@ export async function exchange(
     if (isTls(socket)) await secured(socket);
     const isHttp2 = isTls(socket) ? socket.alpnProtocol === 'h2' : probe.http2 === true;
     const session = isHttp2 ? connectByHttp2(url, { createConnection: () => socket }) : undefined;
-    const answer = await (session
+    const response = await (session
       ? overHttp2(session, socket, url, probe)
       : overHttp1(socket, http1Bytes, probe));
     signal.throwIfAborted();
     if (session) closer.closeSession(session, socket);
     else closer.close(socket);
-    return answer;
+    return response;
   } catch (error) {
     socket.destroy();
     throw error;
@@ -98,8 +98,8 @@ function secured(socket: TLSSocket): Promise<void> {
   });
 }
 
-function overHttp1(socket: Socket, request: Buffer, probe: HttpProbe): Promise<HttpAnswer> {
-  const reader = new AnswerReader(probe.method);
+function overHttp1(socket: Socket, request: Buffer, probe: HttpProbe): Promise<HttpResponse> {
+  const reader = new ResponseReader(probe.method);
   return new Promise((resolve, reject) => {
     const settle = (): void => {
       try {
@@ -129,7 +129,7 @@ function overHttp2(
   socket: Socket,
   url: URL,
   probe: HttpProbe,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     session.once('error', reject);
     const { host, ...headers } = headersOf(url, probe);
@@ -150,7 +150,7 @@ function overHttp2(
     let location: string | undefined;
     const pieces: Buffer[] = [];
     let bytes = 0;
-    const answer = (): HttpAnswer => ({
+    const response = (): HttpResponse => ({
       status,
       reason: '',
       location,
@@ -158,14 +158,14 @@ function overHttp2(
     });
     const settle = (): void => {
       if (status === 0) reject(new Error('the connection was closed: no answer'));
-      else resolve(answer());
+      else resolve(response());
       // The session cannot close while the rest of a body is under way.
       if (!stream.readableEnded) stream.close(constants.NGHTTP2_CANCEL);
     };
     stream.once('response', (received) => {
       status = received[':status'] ?? 0;
       ({ location } = received);
-      cutShort(socket, probe, answer, settle);
+      cutShort(socket, probe, response, settle);
     });
     stream.on('data', (piece: Buffer) => {
       pieces.push(piece);
@@ -183,7 +183,7 @@ function overHttp2(
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,
-  soFar: () => HttpAnswer,
+  soFar: () => HttpResponse,
   settle: () => void,
 ): void {
   const timer = setInterval(() => {

@@ -9,9 +9,9 @@ import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { Closer } from './closer.ts';
 import { clipped } from './clipped.ts';
-import { checkBodyBytesMax, statusOf } from './http-answer.ts';
+import { checkBodyBytesMax, statusOf } from './http-response.ts';
 import { followed } from './http-redirect.ts';
-import type { FollowedAnswer } from './http-redirect.ts';
+import type { FollowedResponse } from './http-redirect.ts';
 import { critical } from './outcome.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
@@ -44,13 +44,13 @@ function wordingOf(probe: HttpProbe): Wording {
 function judged(
   probe: HttpProbe,
   { what, secrets }: Wording,
-  answer: FollowedAnswer,
+  response: FollowedResponse,
 ): CheckOutcome {
-  const line = `${what}: ${answer.status} ${withoutSecrets(answer.reason, secrets)}`.trimEnd();
-  const failed = answer.withheld === undefined ? line : `${line} (${answer.withheld})`;
-  const body = answer.body.toString('utf8', 0, checkBodyBytesMax);
+  const line = `${what}: ${response.status} ${withoutSecrets(response.reason, secrets)}`.trimEnd();
+  const failed = response.withheld === undefined ? line : `${line} (${response.withheld})`;
+  const body = response.body.toString('utf8', 0, checkBodyBytesMax);
   const shown = withoutSecrets(body, secrets);
-  const status = statusOf(answer.status, probe.statuses);
+  const status = statusOf(response.status, probe.statuses);
   if (status !== 'critical' && probe.match !== undefined && !compileMatch(probe.match).test(body)) {
     return { status: 'critical', output: clipped(`${failed}, but no match in: ${shown}`) };
   }

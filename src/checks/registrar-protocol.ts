@@ -5,7 +5,7 @@ import type { KindFrom } from '../model/checks/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { PendingResult } from '../model/checks/pending-result.ts';
 import type { CheckStatus } from '../model/services/service.ts';
-import type { OutputsAnswer } from '../model/services/status-history.ts';
+import type { OutputsResponse } from '../model/services/status-history.ts';
 import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
@@ -53,7 +53,7 @@ export type RegistrarRequest =
     };
 
 export type RegistrarReply =
-  | ({ readonly ok: true; readonly held?: readonly PendingResult[] } & OutputsAnswer)
+  | ({ readonly ok: true; readonly held?: readonly PendingResult[] } & OutputsResponse)
   | { readonly ok: false; readonly error: ErrorRecord };
 
 /** A request to the main thread to run a check that is a user's function. */

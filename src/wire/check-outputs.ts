@@ -4,7 +4,7 @@ import type { Bytes } from '../model/messages/message.ts';
 import type { CheckOutput } from '../model/services/service.ts';
 import { statusChangesMax } from '../model/services/status-history.ts';
 import type {
-  OutputsAnswer,
+  OutputsResponse,
   StatusChange,
   StatusHistory,
 } from '../model/services/status-history.ts';
@@ -107,7 +107,7 @@ export function encodeCheckOutputs(
 }
 
 /** Decodes the outputs of health checks. Returns `undefined` if the bytes are invalid. */
-export function decodeCheckOutputs(bytes: Uint8Array): OutputsAnswer | undefined {
+export function decodeCheckOutputs(bytes: Uint8Array): OutputsResponse | undefined {
   if (bytes.length > limits.catalogueOutputsBytesMax) return undefined;
   const reader = new MsgpackReader(bytes);
   const outputs = readOrNothing(() => outputsOfChecks.read(reader));

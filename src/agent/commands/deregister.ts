@@ -1,6 +1,6 @@
 /** `folkmoot deregister`: removes a service from the agent. */
 
-import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { RegisteredResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import { askOwn } from './own.ts';
 import { printable } from './printable.ts';
 import { misuse } from './subcommand.ts';
@@ -22,7 +22,7 @@ export const deregisterSubcommand: SubcommandSpec<object> = {
     if (id === undefined) return misuse(context, 'deregister', 'An id must be given.');
     if (more.length > 0) return misuse(context, 'deregister', 'One id at a time.');
     return askOwn(context, ['folkmoot-deregister', { id }], (answer) => {
-      const { service } = answer as RegisteredAnswer; // The cast is safe: the agent sends this type.
+      const { service } = answer as RegisteredResponse; // The cast is safe: the agent sends this type.
       context.out(`${printable(`Deregistered '${id}' of service '${service}'.`)}\n`);
       return 0;
     });

@@ -1,6 +1,6 @@
 /** `folkmoot info`: shows what the agent reports about itself. */
 
-import type { RefusalsAnswer } from '../../ports/rpc/extensions/refusals-command.ts';
+import type { RefusalsResponse } from '../../ports/rpc/extensions/refusals-command.ts';
 import type { CommandContext } from './command-context.ts';
 import { booleanOption, requireFormat, formatOption } from './flags.ts';
 import { goJson, sorted } from './go-json.ts';
@@ -34,7 +34,7 @@ export const infoSubcommand: SubcommandSpec<InfoFlags> = {
     const format = requireFormat(flags.format);
     if (flags.refused) {
       return askOwn(context, ['folkmoot-refusals', {}], (answer) =>
-        show(context, refusals(answer as RefusalsAnswer), format),
+        show(context, refusals(answer as RefusalsResponse), format),
       );
     }
     return withAgent(context, { failure: 'Error querying agent' }, async (client) =>
@@ -52,7 +52,7 @@ function show(context: CommandContext, unsorted: Sections, format: string): numb
   return 0;
 }
 
-function refusals(answer: RefusalsAnswer): Sections {
+function refusals(answer: RefusalsResponse): Sections {
   return new Map(
     Object.entries(answer).map(([group, counters]) => [
       group,

@@ -4,7 +4,7 @@ import { errorCode } from '../../utils/error-message.ts';
 import { instanceStatusOf } from '../../model/services/service-summary.ts';
 import type { CheckOutput, CheckStatus } from '../../model/services/service.ts';
 import { troubleAgeMs } from '../../model/services/status-history.ts';
-import type { OutputsAnswer } from '../../model/services/status-history.ts';
+import type { OutputsResponse } from '../../model/services/status-history.ts';
 import { abortable } from '../../node/abort.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { CommandContext } from './command-context.ts';
@@ -69,7 +69,7 @@ async function askOwners(
       for (const record of owned) {
         const asked = client.ask('folkmoot-outputs', { node, id: record.id, history: true });
         const answer = await abortable(asked, deadline);
-        found.set(record, troubleIn(answer as OutputsAnswer, record, Date.now()));
+        found.set(record, troubleIn(answer as OutputsResponse, record, Date.now()));
       }
     } catch (error) {
       if (isOver()) return;
@@ -93,7 +93,7 @@ async function askOwners(
 }
 
 function troubleIn(
-  { outputs, history }: OutputsAnswer,
+  { outputs, history }: OutputsResponse,
   record: ServiceInstance,
   now: number,
 ): Trouble {

@@ -7,7 +7,7 @@ import { isOfNode } from '../../model/services/service-node-check.ts';
 import { troubleOf, worstInstanceFirst } from '../../model/services/service-summary.ts';
 import { nodeRecordService } from '../../model/services/service.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
-import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
@@ -86,7 +86,7 @@ async function showInstances(
     services: [service, nodeRecordService],
     avoided: true,
   });
-  const { outdated, ...listed } = answer as InstancesAnswer; // The agent sends this type.
+  const { outdated, ...listed } = answer as InstancesResponse; // The agent sends this type.
   const instances = await explained(context, listed);
   if (context.signal.aborted) return interrupted;
   if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
@@ -100,7 +100,7 @@ async function showInstances(
 /** `records` holds the service's instances, and the records in which nodes publish their own checks. */
 async function explained(
   context: CommandContext,
-  { instances: records, failed, avoided = [] }: Omit<InstancesAnswer, 'outdated'>,
+  { instances: records, failed, avoided = [] }: Omit<InstancesResponse, 'outdated'>,
 ): Promise<readonly ExplainedInstance[]> {
   const failedSince = new Map(failed.map(([node, ageMs]) => [node, Date.now() - ageMs]));
   const callers = new Map(avoided.map((one) => [placeOf(one), one.callers]));

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 
 import type { TaggedAddress } from '../../model/services/service.ts';
 import { parseHostPort } from '../../model/addresses/host-port.ts';
-import type { RegisteredAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { RegisteredResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import { badFlag, badValue, durationMs, repeated, wholeNumber } from './flags.ts';
 import { askOwn } from './own.ts';
 import { printable } from './printable.ts';
@@ -77,7 +77,7 @@ export const registerSubcommand: SubcommandSpec<RegisterFlags> = {
     if (service === undefined) return misuse(context, 'register', 'A -service must be given.');
     const body = { service, ...optional(flags), checks: checks(flags) };
     return askOwn(context, ['folkmoot-register', body], (answer) => {
-      const { id } = answer as RegisteredAnswer; // The cast is safe: the agent sends this type.
+      const { id } = answer as RegisteredResponse; // The cast is safe: the agent sends this type.
       context.out(`${printable(`Registered service '${service}' with the id '${id}'.`)}\n`);
       return 0;
     });

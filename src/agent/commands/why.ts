@@ -2,7 +2,7 @@
 
 import { nearestText } from '../../options/known-options.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
-import type { WhyAnswer } from '../../ports/rpc/extensions/why-command.ts';
+import type { WhyResponse } from '../../ports/rpc/extensions/why-command.ts';
 import type { Terminal } from './command-context.ts';
 import { requireFormat, formatOption } from './flags.ts';
 import { askOwn, json } from './own.ts';
@@ -29,7 +29,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
     if (more.length > 0) return misuse(context, 'why', 'One member at a time.');
     const format = requireFormat(flags.format);
     return askOwn(context, ['folkmoot-why', { name }], async (answer, client) => {
-      const { text, ...reasons } = answer as WhyAnswer; // The cast is safe: the agent sends this type.
+      const { text, ...reasons } = answer as WhyResponse; // The cast is safe: the agent sends this type.
       const lines = printableText(text, reasons);
       const isUnknown = reasons.status === 'unknown';
       if (format === 'json') context.out(json(reasons));
@@ -52,7 +52,7 @@ function paragraphs(text: string, terminal: Terminal | undefined): string {
 }
 
 /** Makes the explanation safe to print. Keeps line breaks, except inside names and inside the steps of `chain`. */
-function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
+function printableText(text: string, { name, observer, chain }: Omit<WhyResponse, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);
   return printableLines(whole);

@@ -2,7 +2,7 @@
 
 import { networkInterfaces } from 'node:os';
 
-import { jsonOf } from '../transport/http-answers.ts';
+import { jsonOf } from '../transport/http-responses.ts';
 import { isLoopback } from '../../model/addresses/address.ts';
 import { refusal } from './consul-client.ts';
 import type { ConsulClient } from './consul-client.ts';

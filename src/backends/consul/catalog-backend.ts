@@ -6,7 +6,7 @@
 
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entries/entry-json.ts';
-import { jsonOf } from '../transport/http-answers.ts';
+import { jsonOf } from '../transport/http-responses.ts';
 import { isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
 import type { ConsulBackend } from './consul-backend.ts';

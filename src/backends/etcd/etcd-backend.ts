@@ -10,7 +10,7 @@ import { isUnknownLease, refusal } from './etcd-client.ts';
 import { base64, deletionOf, putOf, textOf } from './etcd-keys.ts';
 import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-layout.ts';
 import { EtcdReader } from './etcd-reader.ts';
-import type { EtcdReaderOptions, RangeAnswer } from './etcd-reader.ts';
+import type { EtcdReaderOptions, RangeResponse } from './etcd-reader.ts';
 
 /** Maximum number of operations in one transaction. This is etcd's default limit. */
 const operationsMax = 128;
@@ -25,14 +25,14 @@ interface Written {
   readonly lease: string;
 }
 
-interface MembersAnswer {
+interface MembersResponse {
   readonly header: { readonly member_id: string };
   readonly members: readonly { readonly ID: string; readonly peerURLs?: readonly string[] }[];
 }
 
-interface ReadsAnswer {
+interface ReadsResponse {
   readonly responses?: readonly {
-    readonly response_range: RangeAnswer;
+    readonly response_range: RangeResponse;
   }[];
 }
 
@@ -62,8 +62,8 @@ export class EtcdBackend implements Backend {
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
     if (!isLoopback(local)) return local;
-    const answer = await this.#client.ask('cluster/member/list', {}, signal);
-    const { header, members } = answer as MembersAnswer;
+    const response = await this.#client.ask('cluster/member/list', {}, signal);
+    const { header, members } = response as MembersResponse;
     const [peer] = members.find(({ ID }) => ID === header.member_id)?.peerURLs ?? [];
     return peer === undefined ? local : unbracketed(new URL(peer).hostname);
   }
@@ -101,13 +101,13 @@ export class EtcdBackend implements Backend {
     // Record the key before sending the request. Even if the response is lost, etcd may have stored the key, and
     // `remove` must then know about that key.
     this.#written.set(id, { keys: keys.add(key), lease });
-    const answer = await this.#client.send('kv/txn', { success }, signal);
-    if (isUnknownLease(answer)) {
+    const response = await this.#client.send('kv/txn', { success }, signal);
+    if (isUnknownLease(response)) {
       // The lease has expired, so etcd has deleted all entries of this registry. The next `renew` reports them as lost.
       if (this.#lease === pending) this.#lease = undefined;
       return false;
     }
-    if (answer.status >= 300) throw refusal('kv/txn', answer);
+    if (response.status >= 300) throw refusal('kv/txn', response);
     this.#written.set(id, { keys: new Set([key]), lease });
     this.#undeleted.delete(id);
     return true;
@@ -139,7 +139,7 @@ export class EtcdBackend implements Backend {
   /** Deletes a key of this lease without a transaction. A full etcd 3.4.16 refuses even those that only delete. */
   async #deleteAlone(key: string, lease: string, signal: AbortSignal): Promise<void> {
     const range = { key: base64(key) };
-    const { kvs } = (await this.#client.ask('kv/range', range, signal)) as RangeAnswer;
+    const { kvs } = (await this.#client.ask('kv/range', range, signal)) as RangeResponse;
     if (kvs?.[0]?.lease === lease) await this.#client.ask('kv/deleterange', range, signal);
   }
 
@@ -153,9 +153,9 @@ export class EtcdBackend implements Backend {
       await this.#reader.probe(signal);
       return entries;
     }
-    const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
+    const response = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
     // `keepalive` is a streaming method, so etcd wraps the response in a `result` object.
-    const { result } = answer as { readonly result?: { readonly TTL?: string } };
+    const { result } = response as { readonly result?: { readonly TTL?: string } };
     const isGone = Number(result?.TTL ?? 0) <= 0;
     if (isGone && this.#lease === pending) this.#lease = undefined;
     return entries.filter(({ record }) => isGone || this.#written.get(record.id)?.lease !== lease);
@@ -165,8 +165,8 @@ export class EtcdBackend implements Backend {
     const lease = await this.#lease?.catch(() => undefined);
     if (lease === undefined) return [];
     const { prefixes } = this.#options;
-    const answer = await this.#client.ask('lease/timetolive', { ID: lease, keys: true }, signal);
-    const leased = ((answer as { readonly keys?: readonly string[] }).keys ?? []).map(textOf);
+    const response = await this.#client.ask('lease/timetolive', { ID: lease, keys: true }, signal);
+    const leased = ((response as { readonly keys?: readonly string[] }).keys ?? []).map(textOf);
     const wanted = entries.flatMap((entry) => this.#bothKeys(serviceKey(prefixes, entry)));
     const found = await this.#read([...new Set([...leased, ...wanted])], signal);
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -203,8 +203,8 @@ export class EtcdBackend implements Backend {
     for (let at = 0; at < keys.length; at += operationsMax) {
       const part = keys.slice(at, at + operationsMax);
       const success = part.map((key) => ({ request_range: { key: base64(key) } }));
-      const answer = (await this.#client.ask('kv/txn', { success }, signal)) as ReadsAnswer;
-      for (const { response_range } of answer.responses ?? []) {
+      const response = (await this.#client.ask('kv/txn', { success }, signal)) as ReadsResponse;
+      for (const { response_range } of response.responses ?? []) {
         for (const kv of response_range.kvs ?? []) found.set(textOf(kv.key), kv);
       }
     }
@@ -225,7 +225,7 @@ export class EtcdBackend implements Backend {
     const TTL = `${Math.ceil(this.#options.ttlMs / 1_000)}`;
     const lease = this.#client
       .ask('lease/grant', { TTL }, signal)
-      .then((answer) => (answer as { readonly ID: string }).ID);
+      .then((response) => (response as { readonly ID: string }).ID);
     lease.catch(() => {
       if (this.#lease === lease) this.#lease = undefined;
     });

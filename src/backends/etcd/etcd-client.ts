@@ -5,9 +5,9 @@
 
 import type { Login } from '../settings/access-options.ts';
 import { FullError } from '../transport/connection-error.ts';
-import { firstLine, jsonOf } from '../transport/http-answers.ts';
+import { firstLine, jsonOf } from '../transport/http-responses.ts';
 import { HttpServers } from '../transport/http-servers.ts';
-import type { ServerAnswer } from '../transport/http-answers.ts';
+import type { BackendResponse } from '../transport/http-responses.ts';
 import type { HttpRequest } from '../transport/http-servers.ts';
 import { objectOf, jsonOrUndefined } from '../entries/entry-json.ts';
 import type { RequestListener } from '../backend.ts';
@@ -33,7 +33,7 @@ export interface WatchEvent {
 }
 
 /** A message from a watch. etcd omits fields that have their default value. */
-export interface WatchAnswer {
+export interface WatchResponse {
   readonly header?: { readonly revision?: string };
   readonly events?: readonly WatchEvent[];
   readonly created?: boolean;
@@ -95,17 +95,17 @@ export class EtcdClient {
    * @throws FolkmootError `ERR_BACKEND` if etcd refuses the request. Any other error is temporary.
    */
   async ask(method: string, body: object, signal: AbortSignal): Promise<unknown> {
-    const answer = await this.send(method, body, signal);
-    if (faultOf(answer) !== undefined) throw refusal(method, answer);
-    return jsonOf(firstMessage(answer.text));
+    const response = await this.send(method, body, signal);
+    if (faultOf(response) !== undefined) throw refusal(method, response);
+    return jsonOf(firstMessage(response.text));
   }
 
   /** Like `ask`, but returns the raw response, even for a refusal. */
-  async send(method: string, body: object, signal: AbortSignal): Promise<ServerAnswer> {
+  async send(method: string, body: object, signal: AbortSignal): Promise<BackendResponse> {
     await this.#credentials.current();
     const token = this.#logIn(signal);
-    const answer = await this.#send(method, body, signal, await token);
-    if (token === undefined || !isOldToken(answer)) return answer;
+    const response = await this.#send(method, body, signal, await token);
+    if (token === undefined || !isOldToken(response)) return response;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
     // etcd has rejected the new token too, so a user or role has changed again since the login. Throw a plain `Error`,
@@ -120,14 +120,14 @@ export class EtcdClient {
    *
    * @throws the same errors as `ask`.
    */
-  async *watch(watch: object, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
+  async *watch(watch: object, signal: AbortSignal): AsyncGenerator<WatchResponse> {
     const token = await this.#logIn(signal);
     const body = JSON.stringify({ create_request: watch });
     const request = requestOf('watch', body, { 'Grpc-Metadata-hasleader': 'true' }, token);
-    const failure = (answer: Answer): Error =>
-      isServed(answer) && !isOldToken(answer)
-        ? refusal('watch', answer)
-        : new Error(`watch: ${reasonIn(answer)}`);
+    const failure = (response: StatusAndText): Error =>
+      isServed(response) && !isOldToken(response)
+        ? refusal('watch', response)
+        : new Error(`watch: ${reasonIn(response)}`);
     try {
       for await (const text of this.#servers.lines(request, signal, failure)) {
         if (faultOf({ status: 200, text }) !== undefined) throw failure({ status: 200, text });
@@ -151,15 +151,15 @@ export class EtcdClient {
     body: object,
     signal: AbortSignal,
     token: string | undefined,
-  ): Promise<ServerAnswer> {
+  ): Promise<BackendResponse> {
     const request = requestOf(method, JSON.stringify(body), {}, token);
-    const answer = await this.#servers.send(request, signal, isServed).catch((error: unknown) => {
+    const response = await this.#servers.send(request, signal, isServed).catch((error: unknown) => {
       this.#token = undefined;
       throw error;
     });
-    if (!isFull(answer)) return answer;
+    if (!isFull(response)) return response;
     throw new FullError(
-      `${faultOf(answer)?.message}: compact and defragment etcd, and disarm its alarm`,
+      `${faultOf(response)?.message}: compact and defragment etcd, and disarm its alarm`,
     );
   }
 
@@ -181,12 +181,12 @@ export class EtcdClient {
     const { user: name, password } = latest.login as Login; // `#logIn` has checked that there is one.
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
-    const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
+    const response = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
     // If etcd has authentication turned off, continue without a token, as etcd's own clients do. This lets operators
     // turn authentication on or off without restarting their programs.
-    if (answer.text.includes('authentication is not enabled')) return '';
-    if (answer.status < 300) return String(objectOf(jsonOrUndefined(answer.text))['token']);
-    if (isRepeat || !(await this.#credentials.hasReplaced(latest))) throw refusal(method, answer);
+    if (response.text.includes('authentication is not enabled')) return '';
+    if (response.status < 300) return String(objectOf(jsonOrUndefined(response.text))['token']);
+    if (isRepeat || !(await this.#credentials.hasReplaced(latest))) throw refusal(method, response);
     return this.#authenticate(signal, true);
   }
 }
@@ -207,7 +207,7 @@ function requestOf(
   };
 }
 
-type Answer = Pick<ServerAnswer, 'status' | 'text'>;
+type StatusAndText = Pick<BackendResponse, 'status' | 'text'>;
 
 interface Fault {
   /** The gRPC status code. It is missing if the response came from something other than etcd, such as a proxy. */
@@ -224,7 +224,7 @@ function firstMessage(text: string): string {
  * Returns the error in a response, if there is one. Streaming methods (watches and lease renewals) put the error in a
  * field named `error`, even with HTTP status 200. Before etcd 3.6, that error has `grpc_code` instead of `code`.
  */
-function faultOf({ status, text }: Answer): Fault | undefined {
+function faultOf({ status, text }: StatusAndText): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
   const outer = objectOf(jsonOrUndefined(firstMessage(text)));
   const { code, grpc_code, message, error } = { ...outer, ...objectOf(outer['error']) };
@@ -232,10 +232,10 @@ function faultOf({ status, text }: Answer): Fault | undefined {
   return { code: grpc_code ?? code, message: firstLine(String(reason)) };
 }
 
-function isServed(answer: Answer): boolean {
-  const fault = faultOf(answer);
-  if (fault === undefined || isOldToken(answer) || isFull(answer)) return true;
-  const { status } = answer;
+function isServed(response: StatusAndText): boolean {
+  const fault = faultOf(response);
+  if (fault === undefined || isOldToken(response) || isFull(response)) return true;
+  const { status } = response;
   return fault.code === undefined ? status < 500 && status !== 429 : !passing.has(fault.code);
 }
 
@@ -246,28 +246,28 @@ function isServed(answer: Answer): boolean {
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 
 /** Whether etcd rejected the token. That happens if the token expires, etcd restarts, or a user or role changes. */
-function isOldToken(answer: Answer): boolean {
-  const { code, message = '' } = faultOf(answer) ?? {};
+function isOldToken(response: StatusAndText): boolean {
+  const { code, message = '' } = faultOf(response) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);
 }
 
 /** Whether etcd has reached its quota. That holds for all members, but has the status code of an overloaded one. */
-function isFull(answer: Answer): boolean {
-  return faultOf(answer)?.message.includes('database space exceeded') === true;
+function isFull(response: StatusAndText): boolean {
+  return faultOf(response)?.message.includes('database space exceeded') === true;
 }
 
 /** Whether the response says that the lease does not exist. */
-export function isUnknownLease(answer: Answer): boolean {
-  return faultOf(answer)?.code === codes.notFound;
+export function isUnknownLease(response: StatusAndText): boolean {
+  return faultOf(response)?.code === codes.notFound;
 }
 
-function reasonIn(answer: Answer): string {
-  const { status } = answer;
-  return `${status < 300 ? '' : status} ${faultOf(answer)?.message ?? ''}`.trim();
+function reasonIn(response: StatusAndText): string {
+  const { status } = response;
+  return `${status < 300 ? '' : status} ${faultOf(response)?.message ?? ''}`.trim();
 }
 
 /** Builds the error for a watch that etcd has cancelled. */
-export function cancellation({ cancel_reason = '', compact_revision }: WatchAnswer): Error {
+export function cancellation({ cancel_reason = '', compact_revision }: WatchResponse): Error {
   if (compact_revision !== undefined) {
     return new Error(`changes up to revision ${compact_revision} were compacted`);
   }
@@ -276,23 +276,23 @@ export function cancellation({ cancel_reason = '', compact_revision }: WatchAnsw
   return new Error(`etcd ended a watch: ${firstLine(cancel_reason)}`);
 }
 
-function remedyOf(answer: Answer): string {
-  if (reasonIn(answer).includes('CommonName')) {
+function remedyOf(response: StatusAndText): string {
+  if (reasonIn(response).includes('CommonName')) {
     return "With authentication on, etcd's HTTP gateway takes only client certificates without a CN. Use such a certificate, with a user and a password.";
   }
-  if (/auth|permission|user|password/.test(reasonIn(answer))) {
+  if (/auth|permission|user|password/.test(reasonIn(response))) {
     return 'Check the user, the password, and the permissions of its roles.';
   }
-  if (answer.status === 404 && faultOf(answer)?.code === undefined) {
+  if (response.status === 404 && faultOf(response)?.code === undefined) {
     return "Check the URL, and that etcd's HTTP gateway is on: the configuration file of etcd 3.4 needs 'enable-grpc-gateway: true'. Releases before 3.4 do not work.";
   }
   return 'Check the service definition, and that the server is etcd 3.4 or later.';
 }
 
-export function refusal(method: string, answer: Answer): FolkmootError {
+export function refusal(method: string, response: StatusAndText): FolkmootError {
   const request = `POST /v3/${method}`;
-  const reason = reasonIn(answer);
-  const remedy = remedyOf(answer);
+  const reason = reasonIn(response);
+  const remedy = remedyOf(response);
   const details = { server: 'etcd', request, reason };
   return new FolkmootError('ERR_BACKEND', `etcd refused ${request}: ${reason}. ${remedy}`, details);
 }

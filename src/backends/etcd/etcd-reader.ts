@@ -4,7 +4,7 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import type { Entry, Sink } from '../backend.ts';
 import { noInstanceReason } from '../entries/entry-json.ts';
-import { TooLargeError } from '../transport/http-answers.ts';
+import { TooLargeError } from '../transport/http-responses.ts';
 import { pathNamesOf } from '../settings/server-options.ts';
 import type { EtcdClient, KeyValue, WatchEvent } from './etcd-client.ts';
 import { after, rangeOf, textOf } from './etcd-keys.ts';
@@ -29,7 +29,7 @@ export interface EtcdReaderOptions {
   readonly services: readonly string[] | undefined;
 }
 
-export interface RangeAnswer {
+export interface RangeResponse {
   readonly header: { readonly revision?: string };
   readonly kvs?: readonly KeyValue[];
   readonly more?: boolean;
@@ -62,7 +62,7 @@ export class EtcdReader {
   /** Returns etcd's current revision, by sending a small read. Without a leader, the read fails. */
   async probe(signal: AbortSignal): Promise<number> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
-    const { header } = (await this.#client.ask('kv/range', range, signal)) as RangeAnswer;
+    const { header } = (await this.#client.ask('kv/range', range, signal)) as RangeResponse;
     return Number(header.revision);
   }
 
@@ -110,25 +110,25 @@ export class EtcdReader {
   }
 
   /** Reads a range in pages, at the revision `asOf`. If `asOf` is 0, all pages use the revision of the first page. */
-  async *#pages(range: Range, asOf: number, signal: AbortSignal): AsyncGenerator<RangeAnswer> {
+  async *#pages(range: Range, asOf: number, signal: AbortSignal): AsyncGenerator<RangeResponse> {
     let { key } = range;
     let revision = asOf;
     for (let limit = pageKeysMax; ;) {
       const request = { ...range, key, limit, revision: `${revision}` };
-      const answer = (await this.#client
+      const response = (await this.#client
         .ask('kv/range', request, signal)
         .catch((error: unknown) => {
           if (!(error instanceof TooLargeError) || limit === 1) throw error;
-        })) as RangeAnswer | undefined;
-      if (answer === undefined) {
+        })) as RangeResponse | undefined;
+      if (response === undefined) {
         limit = Math.ceil(limit / 20);
         continue;
       }
-      yield answer;
-      const last = answer.kvs?.at(-1);
-      if (answer.more !== true || last === undefined) return;
+      yield response;
+      const last = response.kvs?.at(-1);
+      if (response.more !== true || last === undefined) return;
       key = after(last.key);
-      revision ||= Number(answer.header.revision);
+      revision ||= Number(response.header.revision);
     }
   }
 

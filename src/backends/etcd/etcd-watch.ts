@@ -11,7 +11,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import { answerTimeout } from '../../system/time/answer-timeout.ts';
 import { cancellation } from './etcd-client.ts';
-import type { EtcdClient, WatchAnswer, WatchEvent } from './etcd-client.ts';
+import type { EtcdClient, WatchResponse, WatchEvent } from './etcd-client.ts';
 import type { Range } from './etcd-keys.ts';
 
 /** A balancer can choose the hung member for any new connection. So one failure does not mean that etcd is down. */
@@ -48,7 +48,7 @@ export class EtcdWatch {
   async run(listener: WatchListener, signal: AbortSignal): Promise<void> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        for await (const answer of this.#open(signal)) this.#take(answer, listener);
+        for await (const response of this.#open(signal)) this.#take(response, listener);
         return;
       } catch (error) {
         const isFinal = this.#isCreated || signal.aborted || FolkmootError.is(error);
@@ -68,17 +68,17 @@ export class EtcdWatch {
     this.#revision = revision;
   }
 
-  #open(signal: AbortSignal): AsyncGenerator<WatchAnswer> {
+  #open(signal: AbortSignal): AsyncGenerator<WatchResponse> {
     const options = { fragment: true, progress_notify: true };
     const watch = { ...this.#range, start_revision: `${this.#revision + 1}`, ...options };
     return this.#client.watch(watch, signal);
   }
 
-  #take(answer: WatchAnswer, { created, changed }: WatchListener): void {
-    const { canceled = false, events = [], header } = answer;
-    if (canceled) throw cancellation(answer);
+  #take(response: WatchResponse, { created, changed }: WatchListener): void {
+    const { canceled = false, events = [], header } = response;
+    if (canceled) throw cancellation(response);
     this.#isHeard = true;
-    if (answer.created === true) {
+    if (response.created === true) {
       this.#isCreated = true;
       return created();
     }

@@ -3,7 +3,7 @@
 import { Observable, tap } from 'rxjs';
 
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
-import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import { isNotReady } from '../../model/not-ready.ts';
 import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
 import { AgentOffers } from './agent-offers.ts';
@@ -21,10 +21,10 @@ export async function gossipSide(
 ): Promise<Side> {
   const client = await connect();
   const body = services === undefined ? {} : { services };
-  const ask = async (): Promise<InstancesAnswer | undefined> => {
+  const ask = async (): Promise<InstancesResponse | undefined> => {
     try {
-      // The cast is safe, because Folkmoot's agents answer this command with an `InstancesAnswer`.
-      return (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
+      // The cast is safe, because Folkmoot's agents answer this command with an `InstancesResponse`.
+      return (await client.ask('folkmoot-instances', body)) as InstancesResponse;
     } catch (error) {
       // The agent signals a change when it is back and ready.
       if (isLostConnection(error) || isNotReady(error)) return undefined;
@@ -42,11 +42,11 @@ export async function gossipSide(
 
 /** Emits the answers. When the agent is lost, repeats the last answer as outdated. */
 function withLosses(
-  answer$: Observable<InstancesAnswer>,
+  answer$: Observable<InstancesResponse>,
   loss$: Observable<string>,
-): Observable<InstancesAnswer> {
+): Observable<InstancesResponse> {
   return new Observable((subscriber) => {
-    let fresh: InstancesAnswer | undefined;
+    let fresh: InstancesResponse | undefined;
     subscriber.add(
       loss$.subscribe((outdated) => {
         if (fresh !== undefined) subscriber.next({ ...fresh, outdated });

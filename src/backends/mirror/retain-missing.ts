@@ -6,18 +6,18 @@
 import { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
+import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import type { Snapshot } from './side.ts';
 
 export function retainMissing(
-  answer$: Observable<InstancesAnswer>,
+  answer$: Observable<InstancesResponse>,
   graceMs: number,
 ): Observable<Snapshot> {
   return new Observable((subscriber) => {
-    let latest: InstancesAnswer | undefined;
+    let latest: InstancesResponse | undefined;
     let retained: readonly ServiceInstance[] = [];
     let timer: NodeJS.Timeout | undefined;
-    const emit = ({ instances, outdated }: InstancesAnswer): void => {
+    const emit = ({ instances, outdated }: InstancesResponse): void => {
       const present = new Set(instances.map(keyOf));
       retained = retained.filter((instance) => !present.has(keyOf(instance)));
       subscriber.next({ instances: [...instances, ...retained], outdated });

@@ -13,8 +13,8 @@ import type { RequestListener } from '../backend.ts';
 import { RateLimitError } from './connection-error.ts';
 import type { CredentialSource } from '../settings/credentials.ts';
 import { firstAnswer } from './first-answer.ts';
-import { firstLine, linesOf, readAnswer, TooLargeError } from './http-answers.ts';
-import type { ServerAnswer } from './http-answers.ts';
+import { firstLine, linesOf, readAnswer, TooLargeError } from './http-responses.ts';
+import type { BackendResponse } from './http-responses.ts';
 import { TlsAgent } from './tls-agent.ts';
 
 /** The default timeout of a request. If a request has a `waitMs`, its timeout is longer by that time. */
@@ -92,8 +92,8 @@ export class HttpServers {
   async send(
     request: HttpRequest,
     signal: AbortSignal,
-    isServed: (answer: ServerAnswer) => boolean,
-  ): Promise<ServerAnswer> {
+    isServed: (answer: BackendResponse) => boolean,
+  ): Promise<BackendResponse> {
     const answer = await this.#ask(request, signal, async (response, url) => {
       const read = await readAnswer(response);
       if (!isServed(read)) throw unserved(url, read);
@@ -113,7 +113,7 @@ export class HttpServers {
   async *lines(
     request: HttpRequest,
     signal: AbortSignal,
-    refused: (answer: ServerAnswer) => Error,
+    refused: (answer: BackendResponse) => Error,
   ): AsyncGenerator<string> {
     const begun = { ...request, waitMs: 1 }; // Any `waitMs` above 0 gives the stream its own connection.
     const response = await this.#ask(begun, signal, async (begins, url) => {
@@ -297,7 +297,7 @@ export class HttpServers {
 
 type Take<T> = (response: IncomingMessage, url: URL) => Promise<T>;
 
-function unserved({ host }: URL, { status, text }: ServerAnswer): Error {
+function unserved({ host }: URL, { status, text }: BackendResponse): Error {
   const message = `${host} answered ${status}: ${firstLine(text)}`;
   return status === 429 ? new RateLimitError(message) : new Error(message);
 }

@@ -50,7 +50,7 @@ interface Started extends Running {
 }
 
 /** A peer's answer to a request for catalogue data. */
-export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
+export interface PullResponse extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
   /** The catalogue versions that this node sent in its request. Set only for a request for the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
   /**
@@ -129,7 +129,7 @@ export class CataloguePulls {
   }
 
   /** Handles a peer's answer to a request for catalogue data. Returns `undefined` if the answer cannot be decoded. */
-  replied(peer: string, message: StreamMessage): PullAnswer | undefined {
+  replied(peer: string, message: StreamMessage): PullResponse | undefined {
     const running = this.#end(peer);
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));

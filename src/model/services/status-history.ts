@@ -26,7 +26,7 @@ export interface StatusHistory {
 }
 
 /** An owner's answer to a request for the outputs of an instance's checks. */
-export interface OutputsAnswer {
+export interface OutputsResponse {
   readonly outputs: readonly CheckOutput[];
   /** Backends give none. */
   readonly history?: StatusHistory | undefined;

@@ -3,7 +3,7 @@
 import { nameKey } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { ownInstances } from './agent-services.ts';
-import { Answer, json } from './answer.ts';
+import { RouteResponse, json } from './route-response.ts';
 import { nodeRecordChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -88,10 +88,10 @@ function agentCheckShape(check: HealthCheck): object {
   return { ...check, ServiceTags, ...empty };
 }
 
-function answer(query: URLSearchParams, health: Health, value: unknown): Answer {
+function answer(query: URLSearchParams, health: Health, value: unknown): RouteResponse {
   const status = codes[health];
   const found = isPlain(query)
-    ? new Answer(status, health, { 'Content-Type': 'text/plain' })
+    ? new RouteResponse(status, health, { 'Content-Type': 'text/plain' })
     : json(query, value, status);
   return found.with({ 'X-Consul-Reason': health });
 }

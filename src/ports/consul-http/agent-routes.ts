@@ -5,11 +5,11 @@ import { map } from 'rxjs';
 import { formatAddress, unmapIp } from '../../model/addresses/address.ts';
 import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
-import { Answer } from './answer.ts';
+import { RouteResponse } from './route-response.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { ConsulError, assertDatacenter, flagOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
-import { consulMetrics } from './metrics-answer.ts';
+import { consulMetrics } from './metrics-response.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
 import { fireRoutes } from './event-routes.ts';
 import { withConsulErrors } from './node-errors.ts';
@@ -120,15 +120,17 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
 }
 
 /** Makes the node leave the cluster. A standalone agent then sends the response and exits. */
-async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<Answer> {
+async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<RouteResponse> {
   await withConsulErrors(() => node.leave());
-  return new Answer(200, '', {}, () => actions?.end());
+  return new RouteResponse(200, '', {}, () => actions?.end());
 }
 
-function monitor(query: URLSearchParams, { actions }: ConsulCluster): Answer {
+function monitor(query: URLSearchParams, { actions }: ConsulCluster): RouteResponse {
   if (actions === undefined) throw new ConsulError(501, embedded);
   const level = query.get('loglevel') || 'INFO';
   const lines = actions.monitor(level);
   if (lines === undefined) throw new ConsulError(400, `Unknown log level: ${level}`);
-  return new Answer(200, lines.pipe(map((line) => `${line}\n`)), { 'Content-Type': 'text/plain' });
+  return new RouteResponse(200, lines.pipe(map((line) => `${line}\n`)), {
+    'Content-Type': 'text/plain',
+  });
 }

@@ -2,7 +2,7 @@
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
-import { Answer, json } from './answer.ts';
+import { RouteResponse, json } from './route-response.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
 
 export const coordinateRoutes: Routes<ReadRoute> = {
@@ -23,7 +23,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
     needsCluster: true,
     run: async ({ query }, cluster, name) => {
       const places = placesOf(await cluster.coordinates(), cluster.member(name)?.name ?? name);
-      return places.length === 0 ? new Answer(404, '') : json(query, places);
+      return places.length === 0 ? new RouteResponse(404, '') : json(query, places);
     },
   },
   'coordinate/datacenters': {

@@ -7,7 +7,7 @@ import type { Member } from '../../model/members/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { SlicedQueue } from '../../system/tasks/sliced-queue.ts';
 import { unpooled } from '../../system/unpooled.ts';
-import { ReadyBody } from './answer.ts';
+import { ReadyBody } from './route-response.ts';
 import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');

@@ -4,15 +4,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { errorMessage } from '../../utils/error-message.ts';
 import { agentRoutes } from './agent-routes.ts';
-import { Answer, json, ReadyBody, text, wrongMethod } from './answer.ts';
+import { RouteResponse, json, ReadyBody, text, wrongMethod } from './route-response.ts';
 import { catalogRoutes } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { consistencyOf, ConsulError, assertDatacenter, waitOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
-import { metricsAnswer } from './metrics-answer.ts';
+import { metricsResponse } from './metrics-response.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
-import { emptyKvAnswer } from './empty-kv.ts';
+import { emptyKvResponse } from './empty-kv.ts';
 import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
 import { whenReady } from './readiness.ts';
@@ -84,7 +84,7 @@ async function answerTo(
   request: IncomingMessage,
   cluster: ConsulCluster,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   try {
     const { pathname, searchParams: query } = urlOf(request);
     if (query.size > consulHttpLimits.parametersMax) {
@@ -93,14 +93,14 @@ async function answerTo(
     const path = decoded(pathname);
     const method = request.method ?? 'GET';
     if (pathname === '/metrics' && (method === 'GET' || method === 'HEAD')) {
-      return await metricsAnswer(cluster.node, request.headers.accept);
+      return await metricsResponse(cluster.node, request.headers.accept);
     }
-    if (path === undefined) return new Answer(404, '');
+    if (path === undefined) return new RouteResponse(404, '');
     // A handler that is mounted in the application's server outlives its node.
     if (cluster.node.state === 'shutdown') return text(503, 'The node has ended');
     assertWholeCluster(query, request.headers);
     if (path[0] === 'kv' && method === 'GET') {
-      if (cluster.emptyKv) return await emptyKvAnswer({ query, signal }, cluster);
+      if (cluster.emptyKv) return await emptyKvResponse({ query, signal }, cluster);
       return text(501, `${noStore}. To answer reads with "no such key", set http_empty_kv`);
     }
     const command = routeAt(agentRoutes, path);
@@ -113,7 +113,7 @@ async function answerTo(
       const result = await (method === 'PUT'
         ? running.finally(() => cluster.cache.clear())
         : running);
-      return result instanceof Answer ? result : json(query, result);
+      return result instanceof RouteResponse ? result : json(query, result);
     }
     const found = routeAt(readRoutes, path);
     if (found === undefined) return unknown(path);
@@ -155,7 +155,7 @@ async function read(
   request: ApiRequest,
   cluster: ConsulCluster,
   url: string,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   try {
     assertDatacenter(request.query, cluster.datacenter);
     return await readWhenNew(prepare(), request, cluster, url);
@@ -174,7 +174,7 @@ async function readWhenNew(
   { query, signal }: ApiRequest,
   cluster: ConsulCluster,
   url: string,
-): Promise<Answer> {
+): Promise<RouteResponse> {
   const consistency = consistencyOf(query);
   const wait = waitOf(query);
   const { key, index: ownIndex } = readable;
@@ -198,9 +198,9 @@ async function readWhenNew(
   });
 }
 
-function unknown([group = '', kind = '']: readonly string[]): Answer {
+function unknown([group = '', kind = '']: readonly string[]): RouteResponse {
   const reason = missing[`${group}/${kind}`] ?? missing[group];
-  if (reason === undefined) return new Answer(404, '');
+  if (reason === undefined) return new RouteResponse(404, '');
   const [sentence, status = 501] = reason;
   return text(status, sentence);
 }

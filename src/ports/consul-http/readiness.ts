@@ -3,8 +3,8 @@
 import type { IncomingMessage } from 'node:http';
 
 import { readinessOf } from '../../registry/serving/readiness.ts';
-import { text } from './answer.ts';
-import type { Answer } from './answer.ts';
+import { text } from './route-response.ts';
+import type { RouteResponse } from './route-response.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
@@ -31,7 +31,7 @@ export function isProbe({ method, url = '' }: IncomingMessage): boolean {
 }
 
 /** Builds the response to a readiness probe at once, without waiting for the node to become ready. */
-export function probeAnswer({ registry }: ConsulCluster): Answer {
+export function probeAnswer({ registry }: ConsulCluster): RouteResponse {
   const { statusCode, status } = readinessOf(registry);
   return text(statusCode, status);
 }

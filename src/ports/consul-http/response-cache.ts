@@ -6,8 +6,8 @@ import { Deferred } from '../../utils/deferred.ts';
 import { inNextTurn } from '../../system/tasks/next-turn.ts';
 import { SlicedQueue } from '../../system/tasks/sliced-queue.ts';
 import type { SlicedJob } from '../../system/tasks/sliced-queue.ts';
-import { ReadyBody } from './answer.ts';
-import type { Answer } from './answer.ts';
+import { ReadyBody } from './route-response.ts';
+import type { RouteResponse } from './route-response.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
 import type { Indexes } from './indexes.ts';
@@ -27,7 +27,7 @@ interface Basis {
 }
 
 interface Cached extends Basis {
-  readonly answer: Answer;
+  readonly answer: RouteResponse;
   readonly body: ReadyBody;
   readonly headers: string[];
 }
@@ -52,7 +52,7 @@ export class ResponseCache {
   readonly #own: OutputCache;
   readonly #byUrl = new Map<string, Cached>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
-  readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
+  readonly #making = new Map<string, Basis & { readonly answer: Promise<RouteResponse> }>();
   /** Builds the responses one at a time, and yields to the event loop so that other clients are served too. */
   readonly #queue = new SlicedQueue();
   /** Resolves when the latest response is built, or has to wait for a later turn of the event loop. */
@@ -78,7 +78,7 @@ export class ResponseCache {
   }
 
   /** Returns the response to a request. Reuses a cached or pending response if possible, and otherwise calls `make`. */
-  async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
+  async get(asked: Asked, make: (index: number) => Promise<RouteResponse>): Promise<RouteResponse> {
     const { url, key, coordinates } = asked;
     const known = [this.#byUrl.get(url), this.#making.get(url)].find(
       (one) => one !== undefined && this.#isFresh(one),
@@ -107,7 +107,7 @@ export class ResponseCache {
   }
 
   /** Calls `make` after the responses that were asked for earlier have had their turns. */
-  async #inTurn(make: () => Promise<Answer>): Promise<Answer> {
+  async #inTurn(make: () => Promise<RouteResponse>): Promise<RouteResponse> {
     const { waitersMax } = consulHttpLimits;
     if (this.#queued >= waitersMax) {
       throw new ConsulError(429, `More than ${waitersMax} requests wait already`);
@@ -129,7 +129,7 @@ export class ResponseCache {
     }
   }
 
-  #store(url: string, basis: Basis, answer: Answer): void {
+  #store(url: string, basis: Basis, answer: RouteResponse): void {
     const { body } = answer;
     if (!(body instanceof ReadyBody)) return;
     this.#drop(url);

@@ -9,7 +9,7 @@ export interface AgentRoute {
   /** Whether the request must wait until the node knows its cluster. Before that time, the response could be wrong. */
   readonly needsCluster?: boolean;
   /**
-   * Handles a request. `rest` is the URL path after the route's prefix. If the result is an {@link Answer}, the server
+   * Handles a request. `rest` is the URL path after the route's prefix. If the result is a {@link RouteResponse}, the server
    * sends that answer. The result `undefined` gives an empty body. Any other result is sent as JSON.
    */
   run(request: ApiRequest, cluster: ConsulCluster, rest: string): Promise<unknown>;

@@ -8,8 +8,8 @@ import type { Observable } from 'rxjs';
 
 import { unpooled } from '../../system/unpooled.ts';
 import { acceptsGzip } from '../ui/accepts-gzip.ts';
-import { ReadyBody } from './answer.ts';
-import type { Answer } from './answer.ts';
+import { ReadyBody } from './route-response.ts';
+import type { RouteResponse } from './route-response.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 
 /**
@@ -26,7 +26,7 @@ const gzipAtOnceBytesMax = 4_096;
 
 /** Sends a response. To save work, the caller may pass a cached result of {@link headersOf} as `headers`. */
 export function send(
-  answer: Answer,
+  answer: RouteResponse,
   request: IncomingMessage,
   response: ServerResponse,
   headers = headersOf(answer),
@@ -53,7 +53,7 @@ function compressed(body: Buffer): Promise<Buffer> | undefined {
 }
 
 /** The headers to send, as a flat array of names and values. */
-export function headersOf({ headers }: Answer): string[] {
+export function headersOf({ headers }: RouteResponse): string[] {
   return [
     // Sanitise the header values, because they may contain untrusted text.
     ...Object.entries(headers).map(([name, value]) => [name, value.replaceAll(/[^ -~]/g, '?')]),

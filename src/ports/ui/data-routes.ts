@@ -3,7 +3,7 @@
 import { referrals } from '../../journal/explanation-text.ts';
 import { Timeline } from '../../journal/timeline.ts';
 import { withoutHealthText } from '../../model/checks/health-text.ts';
-import type { OutputsAnswer } from '../../model/services/status-history.ts';
+import type { OutputsResponse } from '../../model/services/status-history.ts';
 import { serviceStepsMax } from '../../model/services/service-step.ts';
 import { Places } from './places.ts';
 import { historyMax } from './protocol.ts';
@@ -40,7 +40,7 @@ async function outputsOf(
   query: URLSearchParams,
   isStranger: boolean,
   { registry }: UiSources,
-): Promise<OutputsAnswer> {
+): Promise<OutputsResponse> {
   const instance = { node: query.get('node') ?? '', id: query.get('id') ?? '' };
   const answer = await registry.outputsWithHistory(instance);
   if (!isStranger) return answer;

@@ -3,7 +3,7 @@
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { OutputsAnswer } from '../../model/services/status-history.ts';
+import type { OutputsResponse } from '../../model/services/status-history.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 
 /** Maximum number of attempts for one request. A request is retried only if the engine's thread dies. */
@@ -17,7 +17,7 @@ export type AskRegistrar = (
   what: string,
   request: () => RegistrarRequest,
   prepare?: () => Promise<void>,
-) => Promise<OutputsAnswer>;
+) => Promise<OutputsResponse>;
 
 /**
  * Creates the function that sends requests to the registrar. Retrying is safe, because requests are idempotent. Each
@@ -30,7 +30,7 @@ export function registrarClient({
   commands,
   runtime,
 }: Pick<NodeInternals, 'commands' | 'runtime'>): AskRegistrar {
-  const ask = async (request: RegistrarRequest): Promise<OutputsAnswer> => {
+  const ask = async (request: RegistrarRequest): Promise<OutputsResponse> => {
     const reply = await runtime.registrar(request);
     if (reply.ok) return { outputs: reply.outputs, history: reply.history };
     throw FolkmootError.from(reply.error);

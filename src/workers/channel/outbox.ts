@@ -16,7 +16,7 @@ import {
   factsUntakenPerMember,
   messagesPerBatchMax,
 } from './port-protocol.ts';
-import type { CommandAnswer, EngineMessage, PositionedMessage, Batch } from './port-protocol.ts';
+import type { CommandResponse, EngineMessage, PositionedMessage, Batch } from './port-protocol.ts';
 import type { Receipts } from './receipts.ts';
 import { RegistryOutbox } from './registry-outbox.ts';
 
@@ -53,7 +53,7 @@ export class Outbox {
   #messages: PositionedMessage[] = [];
   #messagesDropped = 0;
   #hasDroppedEvents = false;
-  #answers: CommandAnswer[] = [];
+  #answers: CommandResponse[] = [];
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];

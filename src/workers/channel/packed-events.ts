@@ -4,7 +4,7 @@
  */
 
 import { joinInto, noBytes } from '../../utils/bytes.ts';
-import type { Batch, CommandAnswer, PositionedMessage } from './port-protocol.ts';
+import type { Batch, CommandResponse, PositionedMessage } from './port-protocol.ts';
 
 /** Each event fills five cells: `time`, `name`, `coalesce`, `at`, and the end of its payload. */
 const cellsPerEvent = 5;
@@ -17,7 +17,7 @@ export type PackedEvents = [
   memberTime: number,
   eventTime: number,
   queryTime: number,
-  answers: readonly CommandAnswer[],
+  answers: readonly CommandResponse[],
   ...cells: Cell[],
 ];
 

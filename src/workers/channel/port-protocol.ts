@@ -62,12 +62,12 @@ export interface PositionedMessage {
   readonly message: EngineMessage;
 }
 
-export interface CommandAnswer {
+export interface CommandResponse {
   readonly id: number;
   readonly result: CommandResult;
 }
 
-export interface RegistrarAnswer {
+export interface RegistrarResponse {
   readonly id: number;
   readonly reply: RegistrarReply;
 }
@@ -79,7 +79,7 @@ export interface RegistryUpdates {
   readonly expiries: readonly Expiry[];
   /** The health check functions that are due to run. Only the main thread can call these functions. */
   readonly runs: readonly CheckRun[];
-  readonly replies: readonly RegistrarAnswer[];
+  readonly replies: readonly RegistrarResponse[];
 }
 
 /**
@@ -96,7 +96,7 @@ export interface Batch {
   readonly messages: readonly PositionedMessage[];
   readonly clocks: Clocks;
   readonly registry: RegistryUpdates | undefined;
-  readonly answers: readonly CommandAnswer[];
+  readonly answers: readonly CommandResponse[];
   readonly notes: readonly Note[];
   readonly nameLost: { readonly matching: number; readonly responses: number } | undefined;
 }

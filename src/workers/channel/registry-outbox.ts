@@ -6,7 +6,7 @@
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CheckRun, Expiry, RegistrarReply } from '../../checks/registrar-protocol.ts';
 import type { OwnerDelta, OwnerHead } from '../../model/messages/catalogue-message.ts';
-import type { RegistrarAnswer, RegistryUpdates } from './port-protocol.ts';
+import type { RegistrarResponse, RegistryUpdates } from './port-protocol.ts';
 
 /**
  * Approximate maximum size of the catalogue updates in one batch. A batch can be larger, because the changes of one
@@ -38,7 +38,7 @@ export class RegistryOutbox {
   /** Expired registrations. The list is bounded, because each registration expires only once. */
   #expiries: Expiry[] = [];
   /** Replies to the main thread's requests about local services. There is at most one per pending request. */
-  #replies: RegistrarAnswer[] = [];
+  #replies: RegistrarResponse[] = [];
 
   constructor(options: RegistryOutboxOptions) {
     this.#options = options;

@@ -12,7 +12,7 @@ export interface KeysRequest {
 }
 
 /** A `KeyReport` as JSON. */
-export interface KeysAnswer {
+export interface KeysResponse {
   /** The error of `list-keys`; empty if all members have listed their keys. */
   readonly error: string;
   readonly nodes: number;
@@ -26,7 +26,7 @@ export interface KeysAnswer {
 
 export function keysCommand(node: FolkmootNode): RpcExtension {
   return {
-    ask: async (request): Promise<KeysAnswer> => {
+    ask: async (request): Promise<KeysResponse> => {
       const { key }: KeysRequest = request ?? {};
       const report = await node.keys.list({ key, allowPartial: true });
       return {

@@ -14,7 +14,7 @@ import type { RpcExtension } from '../server/extensions.ts';
 /** The part of a node or a registry that tells whether it is ready. */
 export type Readiness = Pick<FolkmootNode, 'isReady' | 'ready'>;
 
-export interface ReadyAnswer {
+export interface ReadyResponse {
   readonly isReady: boolean;
   /** Why the node is not ready; empty if it is ready. */
   readonly reason: string;
@@ -25,7 +25,7 @@ export function readyCommand(
   registry: () => Readiness | undefined,
 ): RpcExtension {
   return {
-    ask: async (): Promise<ReadyAnswer> => {
+    ask: async (): Promise<ReadyResponse> => {
       if (node.state !== 'alive') return { isReady: false, reason: 'it is leaving its cluster' };
       const { isReady } = registry() ?? node;
       if (isReady) return { isReady, reason: '' };

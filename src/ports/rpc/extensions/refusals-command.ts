@@ -8,7 +8,7 @@ import type { RpcServerStats } from '../server/rpc-server.ts';
  * Counts of refused input, by group and then by reason.
  * The groups `unreadable` and `disbelieved` omit the reasons whose count is 0.
  */
-export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
+export type RefusalsResponse = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 export interface RefusalCounters {
   readonly node: FolkmootNode;
@@ -21,7 +21,7 @@ export interface RefusalCounters {
 
 export function refusalsCommand(context: RefusalCounters): RpcExtension {
   return {
-    ask: async (): Promise<RefusalsAnswer> => {
+    ask: async (): Promise<RefusalsResponse> => {
       const { wireDrops, drops, acceptErrors, sendErrors, coordinatesRejected, catalogue } =
         await context.node.stats();
       const { overflowed, refused, wrongKeys, commandsRefused, recordsDropped, acceptsFailed } =

@@ -4,7 +4,7 @@ import type { FolkmootNode } from '../../../node/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import { fieldsOf, textOf } from './request-body.ts';
 
-export interface WhyAnswer {
+export interface WhyResponse {
   readonly name: string;
   /** The name of the node that gives this explanation. */
   readonly observer: string;
@@ -28,7 +28,7 @@ export interface WhyStep {
 
 export function whyCommand(node: Pick<FolkmootNode, 'why'>): RpcExtension {
   return {
-    ask: async (body): Promise<WhyAnswer> => {
+    ask: async (body): Promise<WhyResponse> => {
       const reasons = node.why(textOf(fieldsOf(body), 'name'));
       const { name, observer, status, since, refutedBefore, gaps, journalSince } = reasons;
       const chain = reasons.chain.map(({ at, text, entries }) => ({

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { Deferred } from '../../../../src/utils/deferred.ts';
 import type { CheckOutput } from '../../../../src/model/services/service.ts';
-import type { OutputsAnswer } from '../../../../src/model/services/status-history.ts';
+import type { OutputsResponse } from '../../../../src/model/services/status-history.ts';
 import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
@@ -32,7 +32,7 @@ function on(node: string, more: Partial<ServiceInstance> = {}): ServiceInstance 
 }
 
 interface Scene {
-  readonly outputs?: (node: string) => Promise<readonly CheckOutput[] | OutputsAnswer>;
+  readonly outputs?: (node: string) => Promise<readonly CheckOutput[] | OutputsResponse>;
   readonly failed?: readonly (readonly [string, number])[];
   readonly columns?: number;
   readonly outdated?: string;

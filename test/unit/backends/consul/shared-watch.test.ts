@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { Sink } from '../../../../src/backends/backend.ts';
 import type {
-  ConsulAnswer,
+  ConsulResponse,
   ConsulClient,
   ConsulRequest,
 } from '../../../../src/backends/consul/consul-client.ts';
@@ -18,11 +18,11 @@ const tokensMax = refreshLimit.burst;
 
 /** Follows `s0`, `s1` and so on. Plain reads get an empty list with index 100. The test answers blocking ones. */
 async function follow(count: number) {
-  const blocked = new Map<string, (answer: ConsulAnswer) => void>();
+  const blocked = new Map<string, (answer: ConsulResponse) => void>();
   const reads: string[] = [];
   const ticks: (() => void)[] = [];
   let now = 0;
-  const send = async ({ path, query }: ConsulRequest): Promise<ConsulAnswer> => {
+  const send = async ({ path, query }: ConsulRequest): Promise<ConsulResponse> => {
     if (query?.['index'] !== undefined) {
       return new Promise((resolve) => blocked.set(path.join('/'), resolve));
     }

@@ -2,7 +2,7 @@ import { Subject } from 'rxjs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
 import { retainMissing } from '../../../../src/backends/mirror/retain-missing.ts';
-import type { InstancesAnswer } from '../../../../src/ports/rpc/extensions/registry-commands.ts';
+import type { InstancesResponse } from '../../../../src/ports/rpc/extensions/registry-commands.ts';
 import { instanceAt } from '../../../support/fakes/fake-registry.ts';
 
 beforeEach(() => {
@@ -13,7 +13,7 @@ afterEach(() => {
 });
 
 it('instances that a restarted agent lacks are kept as stale until it has had time to learn them', () => {
-  const answer$ = new Subject<InstancesAnswer>();
+  const answer$ = new Subject<InstancesResponse>();
   const seen: string[] = [];
   const subscription = retainMissing(answer$, 15_000).subscribe(({ instances }) => {
     seen.push(instances.map(({ port, isStale }) => `${port}${isStale ? '?' : ''}`).join(' '));

@@ -1,7 +1,7 @@
 /** Requests that ask the same share one answer, so that memory does not grow with their number. */
 
 import { expect, it } from 'vitest';
-import { Answer } from '../../../../src/ports/consul-http/answer.ts';
+import { RouteResponse } from '../../../../src/ports/consul-http/route-response.ts';
 import { Indexes } from '../../../../src/ports/consul-http/indexes.ts';
 import type { OutputCache } from '../../../../src/ports/consul-http/output-cache.ts';
 import { ResponseCache, sharedUrl } from '../../../../src/ports/consul-http/response-cache.ts';
@@ -10,7 +10,7 @@ it('the response cache reuses a response that is sorted by distance until the co
   const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
   let view = new Map();
   const asked = { url: '/v1/list?near=a', key: 'nodes', coordinates: () => view };
-  const ask = () => answers.get(asked, async () => new Answer(200, ''));
+  const ask = () => answers.get(asked, async () => new RouteResponse(200, ''));
   const first = await ask();
   expect(await ask()).toBe(first);
   view = new Map();
@@ -21,7 +21,7 @@ it.each(['checks', 'all'])('one answer is made for all who ask for %s at once', 
   const indexes = new Indexes('a', () => 0);
   const answers = new ResponseCache(indexes, { revision: 0 } as OutputCache);
   const ask = () =>
-    answers.get({ url: '/v1/list', key }, async (index) => new Answer(200, `${index}`));
+    answers.get({ url: '/v1/list', key }, async (index) => new RouteResponse(200, `${index}`));
   const before = Array.from({ length: 100 }, ask);
   indexes.touch([key]);
   const after = Array.from({ length: 100 }, ask);
@@ -43,11 +43,11 @@ it.each(['before', 'after'])(
   async (when) => {
     const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
     const order: string[] = [];
-    const make = async (): Promise<Answer> => {
+    const make = async (): Promise<RouteResponse> => {
       if (when === 'after') await Promise.resolve();
       order.push('answer');
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-      return new Answer(200, '');
+      return new RouteResponse(200, '');
     };
     const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all' }, make));
     setImmediate(() => order.push('others'));
@@ -59,8 +59,9 @@ it.each(['before', 'after'])(
 
 it('an answer that waits or fails does not hold up the next one', async () => {
   const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OutputCache);
-  const get = (url: string, make: () => Promise<Answer>) => answers.get({ url, key: 'all' }, make);
+  const get = (url: string, make: () => Promise<RouteResponse>) =>
+    answers.get({ url, key: 'all' }, make);
   void get('waits', () => new Promise(() => {}));
   await expect(get('fails', () => Promise.reject(new Error('no')))).rejects.toThrow('no');
-  expect(await get('next', async () => new Answer(200, ''))).toMatchObject({ status: 200 });
+  expect(await get('next', async () => new RouteResponse(200, ''))).toMatchObject({ status: 200 });
 });

@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { AnswerReader, checkHeadBytesMax } from '../../../src/checks/http-answer.ts';
+import { ResponseReader, checkHeadBytesMax } from '../../../src/checks/http-response.ts';
 
 /** What is read of an answer that comes in pieces of so many bytes, and after which the server closes. */
 function read(answer: string, { size = answer.length, method = 'GET' } = {}): string {
-  const reader = new AnswerReader(method);
+  const reader = new ResponseReader(method);
   const bytes = Buffer.from(answer, 'latin1');
   for (let at = 0; at < bytes.length; at += size) reader.push(bytes.subarray(at, at + size));
   const { status, reason, body } = reader.answer();

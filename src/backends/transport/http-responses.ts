@@ -9,13 +9,13 @@ import { jsonOrUndefined } from '../entries/entry-json.ts';
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
 const bodyBytesMax = 64 * 1024 * 1024;
 
-export interface ServerAnswer {
+export interface BackendResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
 
-export async function readAnswer(response: IncomingMessage): Promise<ServerAnswer> {
+export async function readAnswer(response: IncomingMessage): Promise<BackendResponse> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {

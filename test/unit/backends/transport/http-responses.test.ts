@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 
 import { expect, it } from 'vitest';
 
-import { readAnswer, TooLargeError } from '../../../../src/backends/transport/http-answers.ts';
+import { readAnswer, TooLargeError } from '../../../../src/backends/transport/http-responses.ts';
 
 function read(chunks: readonly Buffer[]) {
   const response = Object.assign(Readable.from(chunks), {

@@ -17,7 +17,7 @@ export class ReadyBody {
   }
 }
 
-export class Answer {
+export class RouteResponse {
   readonly status: number;
   /** The complete body, or an observable that is streamed until the client disconnects. */
   readonly body: ReadyBody | Observable<string>;
@@ -27,7 +27,7 @@ export class Answer {
 
   constructor(
     status: number,
-    body: string | Answer['body'],
+    body: string | RouteResponse['body'],
     headers: Headers = {},
     sent = (): void => undefined,
   ) {
@@ -37,8 +37,8 @@ export class Answer {
     this.sent = sent;
   }
 
-  with(headers: Headers): Answer {
-    return new Answer(this.status, this.body, { ...this.headers, ...headers }, this.sent);
+  with(headers: Headers): RouteResponse {
+    return new RouteResponse(this.status, this.body, { ...this.headers, ...headers }, this.sent);
   }
 }
 
@@ -46,22 +46,22 @@ export class Answer {
  * Creates a JSON response, which is indented if the query has `?pretty`. The value `undefined` gives an empty body. A
  * {@link ReadyBody} is sent unchanged.
  */
-export function json(query: URLSearchParams, value: unknown, status = 200): Answer {
-  if (value === undefined) return new Answer(status, '');
+export function json(query: URLSearchParams, value: unknown, status = 200): RouteResponse {
+  if (value === undefined) return new RouteResponse(status, '');
   const body =
     value instanceof ReadyBody
       ? value
       : JSON.stringify(value, undefined, query.has('pretty') ? 4 : undefined);
-  return new Answer(status, body, { 'Content-Type': 'application/json' });
+  return new RouteResponse(status, body, { 'Content-Type': 'application/json' });
 }
 
-export function text(status: number, body: string): Answer {
-  return new Answer(status, body, { 'Content-Type': 'text/plain; charset=utf-8' });
+export function text(status: number, body: string): RouteResponse {
+  return new RouteResponse(status, body, { 'Content-Type': 'text/plain; charset=utf-8' });
 }
 
 /** The response to `OPTIONS`, and to a method that the endpoint does not support. */
-export function wrongMethod(method: string, allowed: string): Answer {
+export function wrongMethod(method: string, allowed: string): RouteResponse {
   const answer =
-    method === 'OPTIONS' ? new Answer(200, '') : text(405, `method ${method} not allowed`);
+    method === 'OPTIONS' ? new RouteResponse(200, '') : text(405, `method ${method} not allowed`);
   return answer.with({ Allow: `OPTIONS,${allowed}` });
 }

@@ -13,7 +13,7 @@ export const checkBodyBytesMax = 64 * 1024;
 /** Maximum total size of a response's status lines and headers. curl has the same limit. */
 export const checkHeadBytesMax = 300 * 1024;
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   /** The reason phrase after the status code, such as `OK`. Many servers omit it. */
   readonly reason: string;
@@ -33,7 +33,7 @@ export function statusOf(code: number, passing: readonly number[]): CheckStatus 
 /** What the parser expects next in the response. `data` is read as bytes, and the other parts are read as lines. */
 type Part = 'status' | 'headers' | 'chunk-size' | 'data' | 'chunk-end' | 'nothing';
 
-export class AnswerReader {
+export class ResponseReader {
   readonly #hasBody: boolean;
   #part: Part = 'status';
   #status = 0;
@@ -73,7 +73,7 @@ export class AnswerReader {
   }
 
   /** Returns the response, with the part of the body that has arrived. Throws if the headers are incomplete. */
-  answer(): HttpAnswer {
+  answer(): HttpResponse {
     if (!this.hasHead) {
       const hasStatus = this.#part !== 'status';
       const what = hasStatus ? `status ${this.#status}, but the rest is missing` : 'no answer';
