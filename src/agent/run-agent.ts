@@ -36,7 +36,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
   const signals = new Subject<AgentSignal>();
   const stop = new AbortController();
   const starting = new Starting({ signals, console, stop });
-  const heard = host.signals.subscribe(signals);
+  const subscription = host.signals.subscribe(signals);
   const running = new Deferred<RunningAgent>();
   try {
     const loader = new ConfigLoader(flags, host);
@@ -59,7 +59,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
   } finally {
     running.reject(new Error('The agent has not started.'));
     stop.abort();
-    heard.unsubscribe();
+    subscription.unsubscribe();
   }
 }
 

@@ -4,7 +4,7 @@ import { and, assign, setup } from 'xstate';
 import {
   advanced,
   withClaim,
-  heardBySwim,
+  swimStepOf,
   isIntent,
   joinedWith,
   bufferedIntentOf,
@@ -43,7 +43,7 @@ export const lifecycleMachine = setup({
   types,
   guards: {
     /** Whether `nodeMachine` accepts the message. */
-    isBelieved: ({ context, event }) => heardBySwim(context, event)?.remembers === true,
+    isBelieved: ({ context, event }) => swimStepOf(context, event)?.remembers === true,
     isNewer: ({ context, event }) => isIntent(event) && isNewerIntent(event.time, context),
     isLatest: ({ context, event }) => isIntent(event) && isLatestIntent(event, context.intent),
     /** Whether the node's leave intent arrived before the node became a member. */

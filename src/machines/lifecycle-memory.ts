@@ -94,7 +94,7 @@ export function joinedWith({ intent }: LifecycleContext): MemberMachineEvent {
 }
 
 /** The transition that `nodeMachine` takes for an event, if any. */
-export function heardBySwim(
+export function swimStepOf(
   context: LifecycleContext,
   event: LifecycleEvent,
 ): Step<NodeState, NodeFactKind> | undefined {
@@ -108,7 +108,7 @@ export function withClaim(
   event: LifecycleEvent,
 ): Partial<LifecycleContext> {
   const heard = swimEventOf(context, event);
-  const node = heardBySwim(context, event)?.target;
+  const node = swimStepOf(context, event)?.target;
   if (heard === undefined || node === undefined) return {};
   const { incarnation } = nodeTable.remember(context, heard);
   const address = event.type === 'alive' ? (event.address ?? context.address) : context.address;

@@ -53,7 +53,7 @@ export function statusOf(pair: MemberPair): MemberStatus | undefined {
  * If a join or leave intent is stored for the node, the caller must add that intent to the event `node-joined`. The
  * caller must also send `node-updated` when the node's tags change.
  */
-export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
+export function serfEventTypeOf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {
     case 'node-joined':
       return 'node-joined';

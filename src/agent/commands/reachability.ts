@@ -76,11 +76,11 @@ function seconds(milliseconds: number): string {
 }
 
 function verdict(context: CommandContext, live: ReadonlySet<string>, acks: readonly Ack[]): number {
-  const heard = new Set<string>();
+  const received = new Set<string>();
   const doubled = new Set<string>();
-  for (const { from } of acks) (heard.has(from) ? doubled : heard).add(from);
-  const missing = Array.from(live).filter((name) => !heard.has(name));
-  const unexpected = Array.from(heard).filter((name) => !live.has(name));
+  for (const { from } of acks) (received.has(from) ? doubled : received).add(from);
+  const missing = Array.from(live).filter((name) => !received.has(name));
+  const unexpected = Array.from(received).filter((name) => !live.has(name));
   for (const name of doubled) {
     fail(context, `Duplicate response from '${printable(name)}': ${whyDoubled}`);
   }

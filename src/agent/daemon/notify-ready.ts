@@ -34,7 +34,7 @@ export async function notifyReady(
   const { node, services, log } = agent;
   const env = { ...host.environment, NOTIFY_SOCKET: host.notifySocket };
   // systemd listens on a Unix datagram socket, which Node.js cannot open.
-  const tell = (...args: string[]) => promisify(execFile)('systemd-notify', args, { env });
+  const notify = (...args: string[]) => promisify(execFile)('systemd-notify', args, { env });
   const over = new AbortController();
   const ready = (services?.registry ?? node).ready().then(() => true);
   const isReadyWithin = (ms: number): Promise<boolean> =>
@@ -43,16 +43,16 @@ export async function notifyReady(
       host.pause(ms, over.signal).then(() => false),
     );
   try {
-    if (await isReadyWithin(bootWaitMsMax)) return void (await tell('--ready'));
+    if (await isReadyWithin(bootWaitMsMax)) return void (await notify('--ready'));
     let shown = statusOf(agent, minMembers);
     log.logger.warn({ component: 'agent' }, shown);
-    await tell('--ready', `--status=${shown}`);
+    await notify('--ready', `--status=${shown}`);
     while (!(await isReadyWithin(statusEveryMs))) {
       const status = statusOf(agent, minMembers);
-      if (status !== shown) await tell(`--status=${status}`);
+      if (status !== shown) await notify(`--status=${status}`);
       shown = status;
     }
-    await tell('--status=Ready.');
+    await notify('--status=Ready.');
   } catch (error) {
     if (node.state !== 'alive') return;
     const fields = { component: 'agent', reason: errorMessage(error) };

@@ -44,7 +44,7 @@ export class GracePeriod {
   }
 
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
-  heard(nextMs: number): void {
+  received(nextMs: number): void {
     if (this.#isAway) this.open();
     this.#count();
     // A lease can expire after two renewal intervals. So wait only 1.5 intervals, to notice an outage in time.

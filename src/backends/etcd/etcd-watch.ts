@@ -32,7 +32,7 @@ export class EtcdWatch {
   #revision: number;
   #isCreated = false;
   /** Whether a message has arrived since the last call of `verify`. */
-  #isHeard = false;
+  #hasReceived = false;
 
   constructor(client: EtcdClient, range: Range, revision: number) {
     this.#client = client;
@@ -59,11 +59,11 @@ export class EtcdWatch {
 
   /** Throws if the watch has been silent since the last call, although its range has changed up to `revision`. */
   async verify(revision: number, signal: AbortSignal): Promise<void> {
-    const isQuiet = this.#isCreated && !this.#isHeard;
-    this.#isHeard = false;
+    const isQuiet = this.#isCreated && !this.#hasReceived;
+    this.#hasReceived = false;
     if (!isQuiet || revision <= this.#revision) return;
     const hasChanged = await this.#hasChanged(revision, signal);
-    if (this.#isHeard || hasChanged === undefined) return;
+    if (this.#hasReceived || hasChanged === undefined) return;
     if (hasChanged) throw new Error('a watch has gone silent');
     this.#revision = revision;
   }
@@ -77,7 +77,7 @@ export class EtcdWatch {
   #take(response: WatchResponse, { created, changed }: WatchListener): void {
     const { canceled = false, events = [], header } = response;
     if (canceled) throw cancellation(response);
-    this.#isHeard = true;
+    this.#hasReceived = true;
     if (response.created === true) {
       this.#isCreated = true;
       return created();

@@ -162,7 +162,7 @@ export class ServerLink {
     this.#session = session;
     try {
       await this.#renewOnce(own, signal);
-      this.#heard(this.#paceMs);
+      this.#received(this.#paceMs);
       const follow = async (): Promise<never> => {
         await own.flush();
         signal.throwIfAborted();
@@ -213,8 +213,8 @@ export class ServerLink {
     }
   }
 
-  #heard(paceMs: number): void {
-    this.#options.view.heard(paceMs);
+  #received(paceMs: number): void {
+    this.#options.view.received(paceMs);
     this.#options.writeTimeouts.answered();
   }
 
@@ -235,7 +235,7 @@ export class ServerLink {
     for (;;) {
       const paceMs = this.#paceMs;
       const renewed = this.#renewOnce(own, signal).then(() => {
-        this.#heard(paceMs);
+        this.#received(paceMs);
         void own.flush(); // Never rejects: `flush` logs its failures.
       });
       await Promise.all([renewed, pause(paceMs, signal)]);

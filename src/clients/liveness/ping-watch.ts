@@ -28,7 +28,7 @@ const peersMax = 4_096;
 
 interface Peer {
   /** The timer tick at which response data or a ping ack last arrived from the node. */
-  heardAt: number;
+  receivedAt: number;
   /** How many ticks without data are normal for this node. The value is twice the length of the latest silence. */
   expectedTicks: number;
   /** The longest of the recent round trips, in ticks. */
@@ -63,7 +63,7 @@ export class PingWatch {
     if (received === request.lastReceived) return false;
     const peer = this.#peers.get(instance.node);
     if (peer !== undefined) {
-      peer.heardAt = this.#tick;
+      peer.receivedAt = this.#tick;
       peer.expectedTicks = Math.min(2 * request.quietTicks, expectedTicksMax);
       if (peer.pingedAt !== undefined) this.avoided.delete(instance.node);
     }
@@ -83,16 +83,16 @@ export class PingWatch {
   #noteSilence(request: InFlight): void {
     const { node } = request.instance;
     const peer = this.#peers.get(node) ?? {
-      heardAt: -Infinity,
+      receivedAt: -Infinity,
       expectedTicks: 0,
       ackTicks: 0,
       pingedAt: undefined,
     };
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
-    if (this.#tick - peer.heardAt < ticksPerQuiet) return;
+    if (this.#tick - peer.receivedAt < ticksPerQuiet) return;
     const { pingedAt = this.#tick } = peer;
-    if (pingedAt + Math.ceil(peer.ackTicks) < this.#tick && peer.heardAt < pingedAt) {
+    if (pingedAt + Math.ceil(peer.ackTicks) < this.#tick && peer.receivedAt < pingedAt) {
       if (!this.avoided.has(node)) this.avoided.set(node, 'late');
       // The first question starts the probes, so that their result is there when the ping times out.
       this.#machines.stateOf(request.instance);
@@ -110,7 +110,7 @@ export class PingWatch {
     const pingedAt = this.#tick;
     peer.pingedAt = pingedAt;
     let isFirst = true;
-    while ((await this.#reachability.isSilent(node)) && peer.heardAt < pingedAt) {
+    while ((await this.#reachability.isSilent(node)) && peer.receivedAt < pingedAt) {
       isFirst = false;
       this.avoided.set(node, 'silent');
       for (const request of this.#requests) {
@@ -122,6 +122,6 @@ export class PingWatch {
     if (isFirst) peer.ackTicks = Math.max(this.#tick - pingedAt, peer.ackTicks - ackTicksDecay);
     this.avoided.delete(node);
     peer.pingedAt = undefined;
-    peer.heardAt = this.#tick;
+    peer.receivedAt = this.#tick;
   }
 }

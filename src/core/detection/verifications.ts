@@ -53,7 +53,7 @@ export class Verifications {
   }
 
   /** Handles a dead message from another node. */
-  heard(ctx: DetectionScope, dead: Dead, cause: Cause): void {
+  received(ctx: DetectionScope, dead: Dead, cause: Cause): void {
     const member = ctx.members.get(dead.node);
     if (member === undefined || !needsVerification(ctx, dead, member)) {
       return applyDead(ctx, dead, cause);

@@ -121,7 +121,7 @@ export class OpenCatalogue implements CatalogueView {
   receive(message: CatalogueMessage, from: Address): void {
     const state = this.#state;
     const peer = state.peers.at(from);
-    if (peer !== undefined) this.#streamFallback.heard(peer);
+    if (peer !== undefined) this.#streamFallback.received(peer);
     switch (message.kind) {
       case 'catalogue-deltas': {
         for (const delta of message.deltas) this.#take(delta, { peer, shouldForward: true });

@@ -18,7 +18,7 @@ export class StreamFallback {
   readonly #state: CatalogueState;
   readonly #pulls: CataloguePulls;
   /** The peers that have sent a UDP packet since the last periodic catalogue comparison over TCP. */
-  readonly #heard = new Set<string>();
+  readonly #received = new Set<string>();
   #comparedAt: number;
   #silentTicks = 0;
 
@@ -28,8 +28,8 @@ export class StreamFallback {
     this.#comparedAt = state.ctx.now;
   }
 
-  heard(peer: string): void {
-    this.#heard.add(peer);
+  received(peer: string): void {
+    this.#received.add(peer);
     this.#silentTicks = 0;
   }
 
@@ -43,8 +43,8 @@ export class StreamFallback {
     const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, peers.size + 1);
     const isPeriodic = intervalMs > 0 && ctx.now - this.#comparedAt >= intervalMs;
     if (!isPeriodic && this.#silentTicks <= silentTicksMax) return;
-    const [peer] = peers.sample(1, ctx.random, (name) => !this.#heard.has(name));
-    this.#heard.clear();
+    const [peer] = peers.sample(1, ctx.random, (name) => !this.#received.has(name));
+    this.#received.clear();
     this.#comparedAt = ctx.now;
     if (peer !== undefined) this.#pulls.compare(peer, catalogue.currentHeads());
   }

@@ -84,13 +84,13 @@ async function send<T>(
   const { signal } = options;
   await commands.admit('send a query', signal);
   const listener: CommandListener = {
-    asked: (id) => asked.numbered(id),
+    asked: (id) => asked.setId(id),
     accepted: () => asked.accepted(),
     progress: ({ from, payload: answer }) => {
       const isDelivered =
         answer === undefined ||
         inbox.isValid({ kind: 'query-response', name, payload: answer, from });
-      if (isDelivered) asked.heard(from, answer);
+      if (isDelivered) asked.received(from, answer);
     },
   };
   const info = (): OperationInfo => ({

@@ -92,7 +92,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
   }
 
   /** Stores the id that the runtime has assigned to this query. */
-  numbered(id: number): void {
+  setId(id: number): void {
     this.#id = id;
     // If the query has already ended, tell the engine. The runtime sends the query only after this method returns, so
     // wait for a microtask. Otherwise `endQuery` would reach the engine before the query.
@@ -105,7 +105,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
   }
 
   /** Called for each answer and each ack. For an ack, `payload` is `undefined`. */
-  heard(from: string, payload: Uint8Array | undefined): void {
+  received(from: string, payload: Uint8Array | undefined): void {
     if (this.#hasEnded) return;
     if (payload === undefined) this.#count(this.#acks.push(from));
     else this.#answered(from, payload);

@@ -58,13 +58,13 @@ export class LiveFeed {
     );
     const due$ = merge(changed$.pipe(auditTime(gatherMs)), interval(beatMs));
     const pacer = new Pacer();
-    const tell = (): void => this.#tell(picture.changes());
-    this.#subscription = due$.subscribe(() => pacer.run(picture.touchedSize, tell));
+    const emit = (): void => this.#emit(picture.changes());
+    this.#subscription = due$.subscribe(() => pacer.run(picture.touchedSize, emit));
     this.#subscription.add(() => pacer.cancel());
     return picture;
   }
 
-  #tell(message: LiveMessage): void {
+  #emit(message: LiveMessage): void {
     const text = line(message);
     for (const page of this.#pages) page.send(text);
   }

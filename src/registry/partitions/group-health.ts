@@ -16,7 +16,7 @@ import {
   rowsOf,
   sendersMinOf,
 } from './agreement.ts';
-import type { Group, Heard, Member, Row } from './agreement.ts';
+import type { Group, ReceivedRows, Member, Row } from './agreement.ts';
 import type { PartitionOrigin } from './api.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
@@ -28,7 +28,7 @@ export interface Snapshot {
   readonly disks: ReadonlyMap<string, Peer>;
   readonly partition: number;
   readonly row: Row;
-  readonly heard: Heard;
+  readonly received: ReceivedRows;
 }
 
 /** Where an `acquire` gets its data. */
@@ -61,8 +61,8 @@ export class GroupHealth {
 
   /** The rows that the group has published for this epoch. */
   get answers(): readonly Row[] {
-    const { row, heard } = this.snapshot;
-    return rowsOf(row.group, row, heard);
+    const { row, received } = this.snapshot;
+    return rowsOf(row.group, row, received);
   }
 
   /** Whether most of the group has said that it knows no later epoch. */
@@ -100,9 +100,9 @@ export class GroupHealth {
   }
 
   isLost(member: Member): boolean {
-    const { row, heard } = this.snapshot;
+    const { row, received } = this.snapshot;
     if (hasDisk(row.missed, member)) return true;
-    const said = heard.get(diskOf(member));
+    const said = received.get(diskOf(member));
     if (said?.copy !== 'lost' || compareEpochs(said, row) !== 0) return false;
     // A disk that is away, or holds the partition again, may have restored its copy since it said so.
     const peer = this.peerOf(member);

@@ -14,7 +14,7 @@ import type { RowStore } from './row-store.ts';
 
 /** Only a listed disk can answer. So a partition that waits for others asks nothing, and the claims come to rest. */
 export function needsNews(health: GroupHealth): boolean {
-  const { disks, partition, row, heard } = health.snapshot;
+  const { disks, partition, row, received } = health.snapshot;
   if (row.epoch === epochs.unknown) return true;
   if ((row.promised || row.copy === 'lost') && health.isAlive) return true;
   const { isConfirmed, holders } = health;
@@ -25,14 +25,14 @@ export function needsNews(health: GroupHealth): boolean {
     peer.claim.declined.has(partition) ||
     (!isConfirmed && peer.claim.stored.has(partition));
   const listed = [...health.listed(row.group), ...disks.values().filter(isConcerned)];
-  return listed.some(({ member }) => rowsOf([member], row, heard).length === 0);
+  return listed.some(({ member }) => rowsOf([member], row, received).length === 0);
 }
 
 export class RowExchange {
   readonly #store: RowStore;
   readonly #view: PartitionView;
   readonly #pages: RowPages;
-  readonly #heard = new Map<number, Map<string, Row>>();
+  readonly #received = new Map<number, Map<string, Row>>();
   readonly #asking = new Set<number>();
   /** The partitions for which another disk's claim asks now. */
   #asked = new Set<number>();
@@ -47,12 +47,12 @@ export class RowExchange {
     this.#pages = new RowPages(options.clock, () => options.wake());
   }
 
-  heardOf(partition: number): Map<string, Row> {
-    return this.#heard.getOrInsertComputed(partition, () => new Map());
+  receivedRowsOf(partition: number): Map<string, Row> {
+    return this.#received.getOrInsertComputed(partition, () => new Map());
   }
 
   forget(partition: number): void {
-    this.#heard.delete(partition);
+    this.#received.delete(partition);
   }
 
   /** Reads the pages of the other disks. Returns the partitions that concern this one, and of which they have news. */
@@ -76,9 +76,9 @@ export class RowExchange {
             continue;
           }
           if (row.asks && (own.epoch !== epochs.unknown || order > 0)) asked.add(partition);
-          const known = this.heardOf(partition).get(disk);
+          const known = this.receivedRowsOf(partition).get(disk);
           if (known === row) continue;
-          this.heardOf(partition).set(disk, row);
+          this.receivedRowsOf(partition).set(disk, row);
           if (known === undefined || textOf(known) !== textOf(row)) news.push(partition);
         }
       }

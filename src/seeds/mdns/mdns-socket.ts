@@ -20,7 +20,7 @@ export interface MdnsSocketOptions {
   /** The name of the network interface. If `undefined`, the system chooses one. */
   readonly interface: string | undefined;
   /** Called for each message. `fromFull` is true if the sender used port 5353, and so expects a multicast answer. */
-  readonly heard: (message: Buffer, from: RemoteInfo, fromFull: boolean) => void;
+  readonly received: (message: Buffer, from: RemoteInfo, fromFull: boolean) => void;
 }
 
 export class MdnsSocket {
@@ -41,7 +41,7 @@ export class MdnsSocket {
       // Ignore socket errors, because mDNS questions are repeated anyway.
       socket.on('error', () => undefined).unref();
       socket.on('message', (message, from) => {
-        options.heard(message, from, from.port === mdnsPort);
+        options.received(message, from, from.port === mdnsPort);
       });
     }
   }

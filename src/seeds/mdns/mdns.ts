@@ -128,7 +128,7 @@ class RunningMdns implements Mdns {
     const socket: MdnsSocket = new MdnsSocket({
       family,
       interface: this.#options.interface,
-      heard: (message, from, fromFull) => {
+      received: (message, from, fromFull) => {
         if (!this.#isClosed) this.#hear(socket, message, fromFull ? undefined : from);
       },
     });

@@ -21,7 +21,7 @@ export const ownMark = Symbol.for('folkmoot.signal-listener');
 export function processSignals(now: () => number = () => performance.now()): Signals {
   return {
     listen: (listener) => {
-      const heardAt = { SIGINT: -Infinity, SIGTERM: -Infinity };
+      const receivedAt = { SIGINT: -Infinity, SIGTERM: -Infinity };
       let isShared = false;
       // This runs first, because a listener that was added with `once` is gone after its call.
       const lookAround = (signal: NodeJS.Signals): void => {
@@ -29,8 +29,8 @@ export function processSignals(now: () => number = () => performance.now()): Sig
       };
       const onSignal = (signal: NodeJS.Signals): void => {
         if (signal !== 'SIGINT' && signal !== 'SIGTERM') return;
-        const isEcho = now() - heardAt[signal] < echoMs;
-        heardAt[signal] = now();
+        const isEcho = now() - receivedAt[signal] < echoMs;
+        receivedAt[signal] = now();
         if (!isEcho) listener(signal, isShared);
       };
       for (const own of [lookAround, onSignal]) Object.assign(own, { [ownMark]: true });

@@ -6,7 +6,7 @@
 import * as fc from 'fast-check';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import type { NodeMachineEvent } from '../../../src/machines/node-machine.ts';
-import { heardBySerf } from '../../../src/machines/member-product.ts';
+import { serfEventTypeOf } from '../../../src/machines/member-product.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
 import type { Members } from '../../../src/model/members/evolve.ts';
@@ -86,7 +86,7 @@ export class Walk {
     const step = nodeTable.step(before?.nodeState ?? 'unknown', event, context);
     for (const kind of step?.facts ?? []) {
       this.#emit(nodeFact(kind, this.now, stimulus, event));
-      const heard = heardBySerf(kind);
+      const heard = serfEventTypeOf(kind);
       if (heard === 'node-joined') {
         this.#stepMember(name, { type: heard, intent: undefined, intentTime: 0 }, before);
       } else if (heard === 'node-gone') {

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { MemberMachineEvent } from '../../../src/machines/member-machine.ts';
 import {
-  heardBySerf,
+  serfEventTypeOf,
   isReachable,
   reachablePairs,
   statusOf,
@@ -33,7 +33,7 @@ function nextPlaces(place: Place): readonly Place[] {
     const { incarnation } = node.context;
     const moved = { ...place, node: node.state, incarnation };
     const heard = node.actions.map((fact) =>
-      heardBySerf(fact as Parameters<typeof heardBySerf>[0]),
+      serfEventTypeOf(fact as Parameters<typeof serfEventTypeOf>[0]),
     );
     return memberEvents
       .filter(({ type }) => heard.includes(type))

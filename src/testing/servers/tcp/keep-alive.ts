@@ -25,7 +25,7 @@ export class KeepAlive {
   readonly #clock: Clock;
   readonly #end: ProbedEnd;
   #times: KeepAliveTimes | undefined;
-  #heardAt = 0;
+  #receivedAt = 0;
   #lost = 0;
 
   constructor(clock: Clock, end: ProbedEnd) {
@@ -38,21 +38,21 @@ export class KeepAlive {
     // An HTTP agent repeats its setting after each request.
     if (times && this.#times && isSame(times, this.#times)) return;
     this.#times = times;
-    this.heard();
+    this.received();
     if (times !== undefined) this.#wait(times, times.idleMs);
   }
 
-  heard(): void {
-    this.#heardAt = this.#clock.now();
+  received(): void {
+    this.#receivedAt = this.#clock.now();
     this.#lost = 0;
   }
 
   #wait(times: KeepAliveTimes, ms: number): void {
-    const heardAt = this.#heardAt;
+    const receivedAt = this.#receivedAt;
     this.#clock.plan(ms, () => {
       if (times !== this.#times) return;
-      if (heardAt === this.#heardAt) this.#probe(times);
-      else this.#wait(times, Math.max(0, this.#heardAt + times.idleMs - this.#clock.now()));
+      if (receivedAt === this.#receivedAt) this.#probe(times);
+      else this.#wait(times, Math.max(0, this.#receivedAt + times.idleMs - this.#clock.now()));
     });
   }
 

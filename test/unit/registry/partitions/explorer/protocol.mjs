@@ -75,13 +75,13 @@ export function protocolOf(rules, scene, broken) {
         for (const one of list) if (one.epoch !== epoch) others.push([[disks[at], one]]);
       }
       const out = { learnt: new Set(), fenced: new Set(), mayJoin: false, receivers: new Set() };
-      for (const heard of [...mixes, ...others].map((mix) => new Map(mix))) {
-        const learnt = rules.learn(self, row(id), heard);
+      for (const received of [...mixes, ...others].map((mix) => new Map(mix))) {
+        const learnt = rules.learn(self, row(id), received);
         if (learnt !== row(id)) out.learnt.add(rowId(learnt));
-        const fenced = rules.fence(row(id), heard);
+        const fenced = rules.fence(row(id), received);
         if (fenced !== row(id)) out.fenced.add(rowId(fenced));
-        out.mayJoin ||= rules.mayJoin(self, row(id), heard);
-        for (const one of rules.receiversOf(row(id), heard)) out.receivers.add(one);
+        out.mayJoin ||= rules.mayJoin(self, row(id), received);
+        for (const one of rules.receiversOf(row(id), received)) out.receivers.add(one);
       }
       return out;
     });

@@ -201,14 +201,14 @@ export const removals = {
   },
   'a receiver is whole in this epoch': {
     scene: back,
-    from: "rowsOf([member], row, heard)[0]?.copy === 'whole'",
+    from: "rowsOf([member], row, received)[0]?.copy === 'whole'",
     to: 'true',
   },
   'a new copy acquires': { scene: back, broken: 'no acquire' },
   'it acquires in this epoch': { scene: asleep, broken: 'old acquire' },
   'it waits for promises': {
     scene: oldEpoch,
-    from: '=== true && isSafe(row, heard)',
+    from: '=== true && isSafe(row, received)',
     to: '=== true',
   },
   'a reused name answers too many': {
