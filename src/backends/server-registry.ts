@@ -17,7 +17,7 @@ import { inBackground } from '../system/requests/background.ts';
 import type { Backend } from './backend.ts';
 import { ServerConnection } from './session/server-connection.ts';
 import type { ServerTools } from './session/server-connection.ts';
-import type { Upkeep } from './session/upkeep.ts';
+import type { RenewalPolicy } from './session/renewal-policy.ts';
 import type { ResolvedServerOptions } from './settings/server-options.ts';
 import { serverSource } from './entries/server-source.ts';
 
@@ -42,8 +42,8 @@ export class ServerRegistry extends ServiceRegistry {
     this.#connection = connection;
   }
 
-  setUpkeep(upkeep: Upkeep): void {
-    this.#connection.upkeep = upkeep;
+  setRenewalPolicy(renewalPolicy: RenewalPolicy): void {
+    this.#connection.renewalPolicy = renewalPolicy;
   }
 
   /** Deletes the entry of another process. */

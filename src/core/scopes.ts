@@ -51,7 +51,12 @@ export type QueryScope = GossipScope & Reads<'queryClock' | 'addressBytes' | 'ta
 /** Applies Serf's rules, which order intents by Lamport time. */
 export type SerfScope = GossipScope &
   Reads<
-    'emit' | 'memberClock' | 'recentIntents' | 'pendingPrunes' | 'keepGoneMs' | 'isStayPending'
+    | 'emit'
+    | 'memberClock'
+    | 'recentIntents'
+    | 'pendingPrunes'
+    | 'keepGoneMs'
+    | 'isLeaveRefutationPending'
   >;
 
 /** Applies SWIM's rules, whose results Serf's rules take up. */
@@ -64,8 +69,8 @@ export type SwimScope = SerfScope &
     | 'reach'
     | 'refutations'
     | 'delegateCalls'
-    | 'contested'
-    | 'rival'
+    | 'conflictingAlives'
+    | 'conflictingAddress'
     | 'tags'
     | 'meta'
     | 'capability'

@@ -41,7 +41,7 @@ export type Timer =
       readonly repeats: number;
     }
   /** Time to refute a leave intent about this node. */
-  | { readonly kind: 'stay' }
+  | { readonly kind: 'refute-leave' }
   | { readonly kind: 'gossip' }
   /** Time to send the new broadcasts that the rate limit has delayed. */
   | { readonly kind: 'first-gossip' }

@@ -58,7 +58,7 @@ const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 const loginMs = 3_000;
 
 /** Maximum number of connections for non-blocking requests. */
-const promptConnectionsMax = 8;
+const nonBlockingConnectionsMax = 8;
 
 /** The methods with which a connection begins. It does no harm if several members carry them out. */
 const openingMethods: ReadonlySet<string> = new Set([
@@ -80,7 +80,7 @@ export class EtcdClient {
   #token: Promise<string> | undefined;
 
   constructor({ urls, credentials, timeoutMs }: EtcdClientOptions) {
-    this.#servers = new HttpServers({ urls, credentials, timeoutMs, promptConnectionsMax });
+    this.#servers = new HttpServers({ urls, credentials, timeoutMs, nonBlockingConnectionsMax });
     this.#credentials = credentials;
   }
 

@@ -119,7 +119,7 @@ export class ServerOffers implements CopyTarget {
     const node = index === 0 ? name : `${name}-${index + 1}`;
     const open = async (): Promise<ServerRegistry> => {
       const registry = await connect({ name: node, ttlMs: this.#ttlMsOf(index) });
-      registry.setUpkeep({
+      registry.setRenewalPolicy({
         renewMs: () => Math.max(renewMs, this.#copies * renewMsEach),
         restores: () => !this.#isHandingOver,
       });

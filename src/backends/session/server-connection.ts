@@ -20,7 +20,7 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from '../settings/server-options.ts';
 import { ServerView } from '../entries/server-view.ts';
-import { usualUpkeep } from './upkeep.ts';
+import { defaultRenewalPolicy } from './renewal-policy.ts';
 import { WriteTimeouts } from './write-timeouts.ts';
 
 /** The sources of time and randomness. Tests replace them. */
@@ -33,7 +33,7 @@ export interface ServerTools {
 
 export class ServerConnection {
   readonly view: ServerView;
-  upkeep = usualUpkeep;
+  renewalPolicy = defaultRenewalPolicy;
   readonly #backend: Backend;
   readonly #options: ResolvedServerOptions;
   readonly #link: ServerLink;
@@ -73,7 +73,7 @@ export class ServerConnection {
       writeTimeouts,
       log,
       random,
-      renewMs: () => this.upkeep.renewMs(),
+      renewMs: () => this.renewalPolicy.renewMs(),
       now,
       pause,
     });
@@ -84,7 +84,7 @@ export class ServerConnection {
       log,
       node: name,
       epoch,
-      restores: () => this.upkeep.restores(),
+      restores: () => this.renewalPolicy.restores(),
       address: () => this.#address,
       outputs: (id) => this.#outputs(id),
       session: () => this.#link.session,

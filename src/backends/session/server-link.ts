@@ -19,7 +19,7 @@ import type { Backend, Sink } from '../backend.ts';
 import { connectionError, isRefusal, RateLimitError } from '../transport/connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from '../entries/server-view.ts';
-import type { Upkeep } from './upkeep.ts';
+import type { RenewalPolicy } from './renewal-policy.ts';
 import type { WriteTimeouts } from './write-timeouts.ts';
 
 /** Minimum and maximum delay before reconnecting. */
@@ -41,7 +41,7 @@ export interface ServerLinkOptions {
   readonly writeTimeouts: WriteTimeouts;
   readonly log: NodeLogger;
   readonly random: Random;
-  readonly renewMs: Upkeep['renewMs'];
+  readonly renewMs: RenewalPolicy['renewMs'];
   now(this: void): number;
   /** Resolves after `ms`, or rejects when the signal is aborted. The timer keeps the process alive. */
   pause(this: void, ms: number, signal: AbortSignal): Promise<void>;

@@ -39,7 +39,7 @@ export interface HttpServersOptions {
   headersOf?(url: URL): Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
   /** Maximum number of connections for non-blocking requests. Further requests wait for a free connection. */
-  readonly promptConnectionsMax: number;
+  readonly nonBlockingConnectionsMax: number;
 }
 
 export interface HttpRequest {
@@ -63,7 +63,7 @@ export class HttpServers {
   readonly #options: HttpServersOptions;
   /** The connection pools for blocking requests. Other requests use `#prompt`, so that they are not delayed. */
   readonly #waiting = agentsOf(Infinity);
-  readonly #prompt: Agents;
+  readonly #nonBlocking: Agents;
   readonly #streams = new Set<IncomingMessage>();
   /** The waits that servers have asked for, keyed as in `#retryAfter`. */
   readonly #waits = new Map<string, RetryAfter>();
@@ -80,7 +80,7 @@ export class HttpServers {
   constructor(options: HttpServersOptions) {
     this.#options = options;
     this.#url = options.urls[0] as URL; // The list is never empty.
-    this.#prompt = agentsOf(options.promptConnectionsMax);
+    this.#nonBlocking = agentsOf(options.nonBlockingConnectionsMax);
   }
 
   /** Whether a rate limit has refused a request within `limitMemoryMs`. */
@@ -100,7 +100,7 @@ export class HttpServers {
       return read;
     });
     // Blocking requests do not count, because writes use other connections.
-    if (this.#agentsOf(request) === this.#prompt) this.listener?.answered();
+    if (this.#agentsOf(request) === this.#nonBlocking) this.listener?.answered();
     return answer;
   }
 
@@ -142,7 +142,7 @@ export class HttpServers {
   }
 
   close(): void {
-    for (const { http, https } of [this.#waiting, this.#prompt]) {
+    for (const { http, https } of [this.#waiting, this.#nonBlocking]) {
       http.destroy();
       https.destroy();
     }
@@ -248,7 +248,7 @@ export class HttpServers {
   }
 
   #agentsOf({ waitMs = 0 }: HttpRequest): Agents {
-    return waitMs > 0 ? this.#waiting : this.#prompt;
+    return waitMs > 0 ? this.#waiting : this.#nonBlocking;
   }
 
   /**

@@ -20,7 +20,7 @@ const gapMs = 50;
 const smallGapMs = 20;
 
 /** Up to this many consecutive joins are no burst, and are answered one by one. */
-const promptJoins = 4;
+const unbatchedJoinsMax = 4;
 
 /** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
 const waitMsMax = 250;
@@ -40,7 +40,7 @@ export const burstMs = 1_000;
 export class JoinBatch {
   readonly #waiting: PushPullRequest[] = [];
   /** The new nodes whose joins were answered one by one. The next batch announces these nodes to the cluster. */
-  #prompt: string[] = [];
+  #unbatched: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
   #answerBy = Infinity;
@@ -56,7 +56,7 @@ export class JoinBatch {
       this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
       if (ctx.now - this.#lastJoinAt >= gapMs) {
         this.#joinsInBurst = 0;
-        this.#prompt = [];
+        this.#unbatched = [];
       }
     }
     this.#joinsInBurst += 1;
@@ -75,7 +75,7 @@ export class JoinBatch {
   }
 
   get #isBurst(): boolean {
-    return this.#joinsInBurst > promptJoins;
+    return this.#joinsInBurst > unbatchedJoinsMax;
   }
 
   #proceed(ctx: EngineScope): void {
@@ -90,7 +90,7 @@ export class JoinBatch {
 
   #answerEach(ctx: EngineScope): void {
     for (const request of this.#waiting.splice(0)) {
-      this.#prompt.push(...namesIn(request.message));
+      this.#unbatched.push(...namesIn(request.message));
       answerPushPull(ctx, request);
     }
   }
@@ -101,11 +101,11 @@ export class JoinBatch {
     const message = localState(ctx, true);
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
-    const prompt = this.#prompt.splice(0);
+    const unbatched = this.#unbatched.splice(0);
     // A large cluster gets no direct announcements, because they would take too many packets. Its members learn of the
     // new nodes through extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
-    introduce(ctx, [...prompt, ...batch], new Set(batch));
+    introduce(ctx, [...unbatched, ...batch], new Set(batch));
   }
 }
 

@@ -17,11 +17,11 @@ export class NameVote {
   #isVoting = false;
 
   /** Called after each engine step. Checks whether a node answers at another address that is said to have this name. */
-  consider(ctx: Scope & Writes<'rival'>, queries: Queries): void {
-    const { rival } = ctx;
-    ctx.rival = undefined;
-    if (rival === undefined || this.#isChecking || this.#isVoting) return;
-    const target = { name: ctx.options.name, ...rival };
+  consider(ctx: Scope & Writes<'conflictingAddress'>, queries: Queries): void {
+    const { conflictingAddress } = ctx;
+    ctx.conflictingAddress = undefined;
+    if (conflictingAddress === undefined || this.#isChecking || this.#isVoting) return;
+    const target = { name: ctx.options.name, ...conflictingAddress };
     this.#isChecking = checkAddress(ctx, target, (outcome) => {
       this.#isChecking = false;
       if (outcome === 'acked' && ctx.localState === 'alive') this.#dispute(ctx, queries);

@@ -21,6 +21,6 @@ export interface PendingAlive {
 }
 
 /** An alive message that gives a different address for a node name that is already known. */
-export interface ContestedAlive extends PendingAlive {
+export interface ConflictingAlive extends PendingAlive {
   readonly address: Address;
 }

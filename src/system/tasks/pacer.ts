@@ -7,7 +7,7 @@
 export const pacedItemsPerMs = 5;
 
 /** The number of items that passes may read before the rate applies. */
-export const promptItemsMax = 2_500;
+export const unpacedItemsMax = 2_500;
 
 export class Pacer {
   /** The items that have been read, less those that time has paid for. */
@@ -20,7 +20,7 @@ export class Pacer {
   run(items: number, pass: () => void): void {
     this.#waiting = { items, pass };
     if (this.#timer !== undefined) return;
-    const waitMs = Math.ceil((this.#repay() - promptItemsMax) / pacedItemsPerMs);
+    const waitMs = Math.ceil((this.#repay() - unpacedItemsMax) / pacedItemsPerMs);
     if (waitMs <= 0) this.flush();
     else this.#timer = setTimeout(() => this.flush(), waitMs).unref();
   }
@@ -31,7 +31,7 @@ export class Pacer {
     if (waiting === undefined) return false;
     this.cancel();
     // Forced passes must not pile up a debt that delays later ones without limit.
-    this.#debt = Math.min(this.#repay(), promptItemsMax) + waiting.items;
+    this.#debt = Math.min(this.#repay(), unpacedItemsMax) + waiting.items;
     waiting.pass();
     return true;
   }

@@ -28,7 +28,7 @@ it.each([
       { log: silentLogger, connectTimeoutMs: 10_000 },
     );
     const urls = [new URL(`https://${host}:${place.port}`)];
-    const servers = new HttpServers({ urls, credentials, promptConnectionsMax: 1 });
+    const servers = new HttpServers({ urls, credentials, nonBlockingConnectionsMax: 1 });
     onTestFinished(() => servers.close());
     const get = () => servers.send({ method: 'GET', path: '/' }, signal, () => true);
 

@@ -19,7 +19,7 @@ async function target(copiesMax = 16_384) {
       return { deregister: async () => void (own.size -= 1) };
     };
     const close = async () => void (own.isOpen = false);
-    return { register, close, setUpkeep: () => undefined } as unknown as ServerRegistry;
+    return { register, close, setRenewalPolicy: () => undefined } as unknown as ServerRegistry;
   };
   const times = { ttlMs: 15_000, renewMs: 1_667, renewMsEach: 0 };
   const options = { name: 'm', ...times, copiesMax, connect, now: () => world.now };

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { serverSide } from '../../../../src/backends/mirror/server-side.ts';
 import { servers } from '../../../../src/backends/mirror/servers.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
-import type { Upkeep } from '../../../../src/backends/session/upkeep.ts';
+import type { RenewalPolicy } from '../../../../src/backends/session/renewal-policy.ts';
 import { resolveServerOptions } from '../../../../src/backends/settings/server-options.ts';
 import type { Registry } from '../../../../src/registry/api.ts';
 import { FakeClock } from '../../../support/fakes/fake-clock.ts';
@@ -18,10 +18,10 @@ it.each([
   { scheme: 'etcd', max: 16_384, renewMs: 1_667 },
   { scheme: 'zookeeper', max: 16_384, renewMs: 1_667 },
 ])('a mirror holds $max copies in $scheme', async ({ scheme, max, renewMs }) => {
-  let upkeep: Upkeep | undefined;
+  let renewalPolicy: RenewalPolicy | undefined;
   const writer = {
     register: async () => ({}),
-    setUpkeep: (given: Upkeep) => (upkeep ??= given),
+    setRenewalPolicy: (given: RenewalPolicy) => (renewalPolicy ??= given),
     close: async () => undefined,
   } as unknown as Registry;
   await using side = await serverSide(
@@ -33,11 +33,11 @@ it.each([
   const register = (length: number) =>
     Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
   await register(300);
-  expect(upkeep?.renewMs()).toBe(1_667);
+  expect(renewalPolicy?.renewMs()).toBe(1_667);
   await register(max - 300);
   await expect(register(1)).rejects.toThrow(`at most ${max} copies`);
   expect(offers.writesMax).toBe(scheme === 'zookeeper' ? 256 : undefined);
-  expect(upkeep?.renewMs()).toBe(renewMs);
+  expect(renewalPolicy?.renewMs()).toBe(renewMs);
 });
 
 it('a mirror renews its copies at the given pace, and restores lost ones only until it hands them over', async () => {

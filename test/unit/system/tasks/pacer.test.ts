@@ -2,12 +2,12 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { pacedItemsPerMs, Pacer, promptItemsMax } from '../../../../src/system/tasks/pacer.ts';
+import { pacedItemsPerMs, Pacer, unpacedItemsMax } from '../../../../src/system/tasks/pacer.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.restoreAllMocks().useRealTimers());
 
-const items = 2 * promptItemsMax;
+const items = 2 * unpacedItemsMax;
 
 function burst(pacer: Pacer, size: number, changes: number): number[] {
   const seen: number[] = [];

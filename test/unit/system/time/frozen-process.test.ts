@@ -137,7 +137,7 @@ describe('although the process is frozen before each answer', () => {
     });
     const urls = [new URL(`http://127.0.0.1:${await portOf(server)}`)];
     const credentials = await CredentialSource.open({}, settings);
-    const servers = new HttpServers({ urls, credentials, promptConnectionsMax: 1 });
+    const servers = new HttpServers({ urls, credentials, nonBlockingConnectionsMax: 1 });
     onTestFinished(() => servers.close());
     const lines = servers.lines({ method: 'GET', path: '/' }, signal, () => new Error('refused'));
     expect((await lines.next()).value).toBe('first');
