@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { candidateInput, cutOffSince } from './candidates.ts';
 import type { MirrorCandidate } from './candidates.ts';
-import type { OfferedCopy } from './offers.ts';
+import type { OfferedCopy } from './copy-writer.ts';
 
 export interface MirrorSituation {
   readonly hasSource: boolean;

@@ -6,9 +6,9 @@ import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import type { CheckStatus } from '../../model/services/service.ts';
 import { endpointKey } from '../../registry/comparison.ts';
 import { reasonOf } from '../../model/checks/check-result.ts';
-import type { OfferedCopy, CopyTarget } from './offers.ts';
+import type { OfferedCopy, CopyWriter } from './copy-writer.ts';
 
-/** The default for {@link CopyTarget.writesMax}. */
+/** The default for {@link CopyWriter.writesMax}. */
 export const writesMax = 16;
 
 /** The interval for reporting unchanged check results again, so that the copied TTL checks never expire. */
@@ -30,7 +30,7 @@ interface Registered {
 }
 
 export interface CopierOptions {
-  readonly offers: CopyTarget;
+  readonly writer: CopyWriter;
   now(this: void): number;
   warn(this: void, text: string): void;
 }
@@ -97,7 +97,7 @@ export class Copier {
     const ids = this.#dueIds();
     // The concurrent loops share one iterator, so no id is written twice at a time.
     await Promise.all(
-      Array.from({ length: this.#options.offers.writesMax ?? writesMax }, async () => {
+      Array.from({ length: this.#options.writer.writesMax ?? writesMax }, async () => {
         for (const id of ids) {
           const reason = await this.#writeOne(id);
           if (reason !== undefined) failures.set(id, reason);
@@ -158,12 +158,12 @@ export class Copier {
   }
 
   async #put(id: string, input: ServiceInput): Promise<void> {
-    const { offers, now } = this.#options;
+    const { writer, now } = this.#options;
     const registered = this.#registered.get(id);
     const text = JSON.stringify(input);
     if (registered === undefined) {
       const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
-      const offer = await offers.register(input, orphan);
+      const offer = await writer.register(input, orphan);
       this.#registered.set(id, { offer, input, text, reportedAt: now() });
       return;
     }

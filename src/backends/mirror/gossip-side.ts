@@ -6,7 +6,7 @@ import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
 import { isNotReady } from '../../model/not-ready.ts';
 import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
-import { AgentOffers } from './agent-offers.ts';
+import { AgentWriter } from './agent-writer.ts';
 import { pacedReads } from './paced-reads.ts';
 import { retainMissing } from './retain-missing.ts';
 import type { Side } from './side.ts';
@@ -34,7 +34,7 @@ export async function gossipSide(
   const answer$ = pacedReads(client.follow('folkmoot-changes', null), ask);
   return {
     snapshot$: retainMissing(withLosses(answer$, agentLosses(client)), graceMs),
-    offers: async (_name, ttlMs) => new AgentOffers(await connect(), ttlMs),
+    openWriter: async (_name, ttlMs) => new AgentWriter(await connect(), ttlMs),
     remove: async ({ id }) => void (await client.ask('folkmoot-deregister', { id })),
     [Symbol.asyncDispose]: () => client.close(),
   };

@@ -8,7 +8,7 @@ import { mirrorService } from '../../registry/comparison.ts';
 import { registryLimitOptions } from '../../registry/options/registry-options.ts';
 import type { ServerRegistry } from '../server-registry.ts';
 import { pacedReads } from './paced-reads.ts';
-import { ServerOffers } from './server-offers.ts';
+import { ServerWriter } from './server-writer.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
@@ -58,10 +58,10 @@ export async function serverSide(
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return {
     snapshot$: pacedReads(change$.pipe(startWith(undefined)), read),
-    offers: (name, ttlMs, renewMs) => {
+    openWriter: (name, ttlMs, renewMs) => {
       // Further registries write the copies. They watch only a name without instances, because they need to read nothing.
       const options = { limits: widest, services: [`${mirrorService}-none`] };
-      return ServerOffers.open({
+      return ServerWriter.open({
         name,
         ttlMs,
         renewMs,

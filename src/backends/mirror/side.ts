@@ -3,7 +3,7 @@
 import type { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { CopyTarget } from './offers.ts';
+import type { CopyWriter } from './copy-writer.ts';
 
 export interface Snapshot {
   /** All instances of the watched services, whether healthy or not. */
@@ -20,7 +20,7 @@ export interface Side extends AsyncDisposable {
    * connections. `ttlMs` is how long the services stay registered if this process dies. `renewMs` is how often a server
    * should get their renewal, if that is cheap enough.
    */
-  offers(this: void, name: string, ttlMs: number, renewMs: number): Promise<CopyTarget>;
+  openWriter(this: void, name: string, ttlMs: number, renewMs: number): Promise<CopyWriter>;
   /** Removes an instance that another process has registered. One that belongs to another agent stays. */
   remove(this: void, instance: ServiceInstance): Promise<void>;
 }

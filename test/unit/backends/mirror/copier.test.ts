@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { AgentOffers } from '../../../../src/backends/mirror/agent-offers.ts';
+import { AgentWriter } from '../../../../src/backends/mirror/agent-writer.ts';
 import { Copier } from '../../../../src/backends/mirror/copier.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
@@ -29,8 +29,8 @@ function mirror() {
     if (command === 'folkmoot-update') services.set(id, { ...services.get(id), ...body });
     if (link.loses === 'response') throw new Error('no connection');
   };
-  const offers = new AgentOffers({ ask } as never, ttlMs);
-  const copier = new Copier({ offers, now: Date.now, warn: () => undefined });
+  const writer = new AgentWriter({ ask } as never, ttlMs);
+  const copier = new Copier({ writer, now: Date.now, warn: () => undefined });
   const keep = (...inputs: ServiceInput[]) =>
     copier.keep(new Map(inputs.map((input) => ['copy', input])));
   return { services, link, copier, keep };
@@ -101,7 +101,7 @@ it('a mirror writes changes of existing copies before the many new ones that wai
     return { update: () => write(`update ${id}`), deregister: () => write(`remove ${id}`) };
   };
   const copier = new Copier({
-    offers: { register, writesMax: 20 } as never,
+    writer: { register, writesMax: 20 } as never,
     now: Date.now,
     warn: () => undefined,
   });
@@ -122,7 +122,7 @@ it('a mirror finishes a round although changes come faster than it writes', asyn
   const write = () => new Promise((resolve) => setTimeout(resolve, 150));
   const register = () => write().then(() => ({ update: write }));
   const copier = new Copier({
-    offers: { register } as never,
+    writer: { register } as never,
     now: Date.now,
     warn: () => undefined,
   });

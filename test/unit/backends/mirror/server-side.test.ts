@@ -19,24 +19,25 @@ it.each([
   { scheme: 'zookeeper', max: 16_384, renewMs: 1_667 },
 ])('a mirror holds $max copies in $scheme', async ({ scheme, max, renewMs }) => {
   let renewalPolicy: RenewalPolicy | undefined;
-  const writer = {
+  const registry = {
     register: async () => ({}),
     setRenewalPolicy: (given: RenewalPolicy) => (renewalPolicy ??= given),
     close: async () => undefined,
   } as unknown as Registry;
   await using side = await serverSide(
-    async ({ services }) => (services === undefined ? openOn(new FakeServer(), 'reader') : writer),
+    async ({ services }) =>
+      services === undefined ? openOn(new FakeServer(), 'reader') : registry,
     undefined,
     servers[scheme],
   );
-  await using offers = await side.offers('one', 15_000, 1_667);
+  await using writer = await side.openWriter('one', 15_000, 1_667);
   const register = (length: number) =>
-    Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
+    Promise.all(Array.from({ length }, () => writer.register({ service: 'web' })));
   await register(300);
   expect(renewalPolicy?.renewMs()).toBe(1_667);
   await register(max - 300);
   await expect(register(1)).rejects.toThrow(`at most ${max} copies`);
-  expect(offers.writesMax).toBe(scheme === 'zookeeper' ? 256 : undefined);
+  expect(writer.writesMax).toBe(scheme === 'zookeeper' ? 256 : undefined);
   expect(renewalPolicy?.renewMs()).toBe(renewMs);
 });
 
@@ -47,14 +48,14 @@ it('a mirror renews its copies at the given pace, and restores lost ones only un
   await using side = await serverSide((more) =>
     openServerRegistry(server.connect(), resolveServerOptions({ logger: false, ...more }), tools),
   );
-  await using offers = await side.offers('one', 15_000, 1_000);
-  await offers.register({ service: 'web', port: 80 });
+  await using writer = await side.openWriter('one', 15_000, 1_000);
+  await writer.register({ service: 'web', port: 80 });
   // The first interval has begun before the mirror could shorten it.
   await pass(clock, 5_000);
   server.delete('one/web');
   await pass(clock, 1_500);
   expect(server.entries.has('one/web')).toBe(true);
-  offers.beginHandOver();
+  writer.beginHandOver();
   server.delete('one/web');
   await pass(clock, 15_000);
   expect(server.entries.has('one/web')).toBe(false);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { candidateInput, cutOffSince } from '../../../../src/backends/mirror/candidates.ts';
 import { wantedCopies } from '../../../../src/backends/mirror/copies.ts';
-import type { CopyTarget } from '../../../../src/backends/mirror/offers.ts';
+import type { CopyWriter } from '../../../../src/backends/mirror/copy-writer.ts';
 import { runMirror } from '../../../../src/backends/mirror/run-mirror.ts';
 import type { Side, Snapshot } from '../../../../src/backends/mirror/side.ts';
 import type { ServiceInput, ServiceInstance } from '../../../../src/registry/api.ts';
@@ -40,7 +40,7 @@ async function start(originals: ServiceInstance[], listed: ServiceInstance[], mo
   const copies = new Map<number | undefined, unknown>();
   const [removed, warnings, renewals]: [string[], string[], number[]] = [[], [], []];
   const none = async (): Promise<void> => undefined;
-  const offers = async (name: string, _ttlMs: number, renewMs: number): Promise<CopyTarget> => {
+  const openWriter = async (name: string, _ttlMs: number, renewMs: number): Promise<CopyWriter> => {
     const own = name === 'me' ? copies : new Map();
     renewals.push(renewMs);
     const register = async ({ port, tags }: ServiceInput) => {
@@ -66,7 +66,14 @@ async function start(originals: ServiceInstance[], listed: ServiceInstance[], mo
     };
     const subscribed = vi.fn<() => void>();
     const watched$ = snapshot$.pipe(tap({ subscribe: subscribed }));
-    return { snapshot$: watched$, subscribed, offers, remove, set, [Symbol.asyncDispose]: none };
+    return {
+      snapshot$: watched$,
+      subscribed,
+      openWriter,
+      remove,
+      set,
+      [Symbol.asyncDispose]: none,
+    };
   };
   const [source, target, stop$] = [sideOf(originals), sideOf(listed), new Subject<void>()];
   const end: { outcome?: unknown } = {};

@@ -11,7 +11,7 @@ export interface OfferedCopy {
 }
 
 /** A registry that services are copied to. The copies vanish when this process dies or this object is disposed of. */
-export interface CopyTarget extends AsyncDisposable {
+export interface CopyWriter extends AsyncDisposable {
   /**
    * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an old
    * copy from a dead mirror process. If the target is an agent, the old copy is removed to make room.

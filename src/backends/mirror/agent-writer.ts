@@ -10,14 +10,14 @@ import type { CheckStatus } from '../../model/services/service.ts';
 import type { ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { agentLosses } from './agent-heartbeat.ts';
-import type { OfferedCopy, CopyTarget } from './offers.ts';
+import type { OfferedCopy, CopyWriter } from './copy-writer.ts';
 
 /** The name of the TTL check that this process renews for each copied service. */
 const lifeCheck = 'mirror';
 
 const renewalsPerTtl = 3;
 
-export class AgentOffers implements CopyTarget {
+export class AgentWriter implements CopyWriter {
   readonly #client: RpcClient;
   readonly #ttlMs: number;
   /** The services that the agent should have, by id. */

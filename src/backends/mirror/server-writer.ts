@@ -9,7 +9,7 @@ import { highestNodeLimits } from '../../model/messages/highest-limits.ts';
 import { timerDelay } from '../../utils/timer.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { ServerRegistry } from '../server-registry.ts';
-import type { CopyTarget, OfferedCopy } from './offers.ts';
+import type { CopyWriter, OfferedCopy } from './copy-writer.ts';
 
 /** The pause after a failed connection. Without it, each further copy would wait for a timeout of its own. */
 const reconnectMs = 10_000;
@@ -17,7 +17,7 @@ const reconnectMs = 10_000;
 /** What each further registry adds to the TTL, as a share of it. A successor has that long to replace its copies. */
 const furtherTtlShare = 1 / 2;
 
-export interface ServerOffersOptions {
+export interface ServerWriterOptions {
   readonly name: string;
   /** The TTL of the first registry. */
   readonly ttlMs: number;
@@ -42,14 +42,14 @@ interface Shard {
   failedAt?: number;
 }
 
-export class ServerOffers implements CopyTarget {
-  readonly #options: ServerOffersOptions;
+export class ServerWriter implements CopyWriter {
+  readonly #options: ServerWriterOptions;
   readonly #shards: Shard[] = [];
   /** It is made once, because each round of copying can try thousands of copies that do not fit. */
   readonly #full: FolkmootError;
   #isHandingOver = false;
 
-  private constructor(options: ServerOffersOptions) {
+  private constructor(options: ServerWriterOptions) {
     const max = options.copiesMax;
     const message = `One mirror keeps at most ${max} copies on this kind of server. Divide the services among several mirrors with -service.`;
     const details = { limit: 'copiesMax', value: max + 1, max };
@@ -58,10 +58,10 @@ export class ServerOffers implements CopyTarget {
   }
 
   /** @throws the error of the first connection. */
-  static async open(options: ServerOffersOptions): Promise<ServerOffers> {
-    const offers = new ServerOffers(options);
-    await offers.#connect(0).registry;
-    return offers;
+  static async open(options: ServerWriterOptions): Promise<ServerWriter> {
+    const writer = new ServerWriter(options);
+    await writer.#connect(0).registry;
+    return writer;
   }
 
   get writesMax(): number | undefined {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { ServerOffers } from '../../../../src/backends/mirror/server-offers.ts';
+import { ServerWriter } from '../../../../src/backends/mirror/server-writer.ts';
 import type { ServerRegistry } from '../../../../src/backends/server-registry.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
 
@@ -23,17 +23,17 @@ async function target(copiesMax = 16_384) {
   };
   const times = { ttlMs: 15_000, renewMs: 1_667, renewMsEach: 0 };
   const options = { name: 'm', ...times, copiesMax, connect, now: () => world.now };
-  const offers = await ServerOffers.open(options);
+  const writer = await ServerWriter.open(options);
   const register = (length: number) =>
-    Promise.all(Array.from({ length }, () => offers.register({ service: 'web' })));
-  return { world, registries, offers, register };
+    Promise.all(Array.from({ length }, () => writer.register({ service: 'web' })));
+  return { world, registries, writer, register };
 }
 
 it('a mirror opens a registry with a longer TTL for each 1,024 copies, and closes all', async () => {
-  const { registries, offers, register } = await target();
+  const { registries, writer, register } = await target();
   await register(1_024);
   await register(1_025);
-  await offers[Symbol.asyncDispose]();
+  await writer[Symbol.asyncDispose]();
   expect(registries).toEqual([
     { name: 'm', ttlMs: 15_000, size: 1_024, isOpen: false },
     { name: 'm-2', ttlMs: 22_500, size: 1_024, isOpen: false },
@@ -42,8 +42,8 @@ it('a mirror opens a registry with a longer TTL for each 1,024 copies, and close
 });
 
 it('past its limit, a mirror advises -service, and reuses the room of removed and refused copies', async () => {
-  const { registries, offers, register } = await target(1_100);
-  await expect(offers.register({ service: 'refused' })).rejects.toThrow('refused');
+  const { registries, writer, register } = await target(1_100);
+  await expect(writer.register({ service: 'refused' })).rejects.toThrow('refused');
   const [first] = await register(1_100);
   await expect(register(1)).rejects.toThrow(/at most 1100 copies.* several mirrors with -service/);
   await first?.deregister();
@@ -52,7 +52,7 @@ it('past its limit, a mirror advises -service, and reuses the room of removed an
 });
 
 it('a mirror that cannot open a further registry tries again after a pause, and can still close', async () => {
-  const { world, registries, offers, register } = await target();
+  const { world, registries, writer, register } = await target();
   await register(1_024);
   world.isDown = true;
   for (const now of [0, 9_999, 10_000]) {
@@ -64,7 +64,7 @@ it('a mirror that cannot open a further registry tries again after a pause, and 
   await register(1_024);
   world.isDown = true;
   await expect(register(1)).rejects.toThrow('no connection');
-  await offers[Symbol.asyncDispose]();
+  await writer[Symbol.asyncDispose]();
   expect(registries).toMatchObject([
     { name: 'm', size: 1_024, isOpen: false },
     { name: 'm-2', size: 1_024, isOpen: false },
