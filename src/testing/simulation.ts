@@ -36,7 +36,7 @@ import { differenceOfCatalogues } from './invariants/catalogue-convergence.ts';
 import { Cluster } from './cluster.ts';
 import type { Traffic } from './cluster.ts';
 import type { PendingCommand } from './nodes/command-table.ts';
-import { ConvergenceCheck, isLive } from './invariants/convergence.ts';
+import { ConvergenceCheck, isActive } from './invariants/convergence.ts';
 import type { ConvergenceRules } from './invariants/convergence.ts';
 import { Faults } from './faults.ts';
 import { checkConditions } from './network/link.ts';
@@ -134,7 +134,7 @@ export class Simulation {
 
   /** The nodes that are running, are not paused, and have not started to leave. */
   get liveNodes(): readonly NodeView[] {
-    return [...this.#cluster.nodes.values()].filter(isLive);
+    return [...this.#cluster.nodes.values()].filter(isActive);
   }
 
   /** Returns the node with this id. Throws `ERR_OPTION` if there is no such node. */

@@ -98,19 +98,19 @@ function changesBetween(
   before: readonly ServiceInstance[],
   now: readonly ServiceInstance[],
 ): Pick<Change, 'added' | 'removed' | 'changed'> {
-  const old = new Map(before.map((instance) => [keyOf(instance), instance]));
-  const current = new Set(now.map(keyOf));
+  const old = new Map(before.map((instance) => [instanceKeyOf(instance), instance]));
+  const current = new Set(now.map(instanceKeyOf));
   return {
-    added: now.filter((instance) => !old.has(keyOf(instance))),
-    removed: before.filter((instance) => !current.has(keyOf(instance))),
+    added: now.filter((instance) => !old.has(instanceKeyOf(instance))),
+    removed: before.filter((instance) => !current.has(instanceKeyOf(instance))),
     changed: now.filter((instance) => {
-      const previous = old.get(keyOf(instance));
+      const previous = old.get(instanceKeyOf(instance));
       return previous !== undefined && !isDeepStrictEqual(previous, instance);
     }),
   };
 }
 
-function keyOf({ node, id }: ServiceInstance): string {
+function instanceKeyOf({ node, id }: ServiceInstance): string {
   return JSON.stringify([node, id]);
 }
 

@@ -18,8 +18,8 @@ export function retainMissing(
     let retained: readonly ServiceInstance[] = [];
     let timer: NodeJS.Timeout | undefined;
     const emit = ({ instances, outdated }: InstancesResponse): void => {
-      const present = new Set(instances.map(keyOf));
-      retained = retained.filter((instance) => !present.has(keyOf(instance)));
+      const present = new Set(instances.map(instanceKeyOf));
+      retained = retained.filter((instance) => !present.has(instanceKeyOf(instance)));
       subscriber.next({ instances: [...instances, ...retained], outdated });
     };
     const subscription = answer$.subscribe({
@@ -48,6 +48,6 @@ export function retainMissing(
   });
 }
 
-function keyOf({ node, id }: ServiceInstance): string {
+function instanceKeyOf({ node, id }: ServiceInstance): string {
   return JSON.stringify([node, id]);
 }

@@ -94,7 +94,7 @@ export class WatchedCall extends InFlight implements CallListener {
 
   onReceiveStatus(ended: StatusObject): void {
     this.#channel.silences.delete(this);
-    this.#measurement?.end(resultOf(ended));
+    this.#measurement?.end(resultOfStatus(ended));
     this.#operation?.end(callOutcome(ended));
     this.#listener.onReceiveStatus(ended);
   }
@@ -126,7 +126,7 @@ function callOutcome({ code, details }: StatusObject): Outcome {
   return { failure: details, attributes: { ...attributes, 'error.type': name } };
 }
 
-function resultOf({ code }: StatusObject): AttemptResult {
+function resultOfStatus({ code }: StatusObject): AttemptResult {
   if (code === status.CANCELLED) return 'unknown';
   if (code === status.OK) return 'success';
   if (code === status.DEADLINE_EXCEEDED) return 'unanswered';

@@ -4,7 +4,7 @@ import { sameAddress } from '../../model/addresses/address.ts';
 import type { Member } from '../../model/members/member.ts';
 import { sample } from '../../utils/random.ts';
 import { intoPackets, sendMessages } from '../gossip/gossip.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import type { DetectionScope } from '../scopes.ts';
 
 /** Maximum number of members that a node checks, asks or tells at once. In a larger cluster, gossip does the rest. */
@@ -26,11 +26,13 @@ export function sendToPeers(
 }
 
 export function isLivePeer(ctx: DetectionScope, name: string): boolean {
-  return !ctx.isSelf(name) && isLive(ctx.members.get(name));
+  return !ctx.isSelf(name) && isAliveOrSuspect(ctx.members.get(name));
 }
 
 /** Whether a member has neither gone, moved nor sent an alive message since `before` was read. */
 export function isUnchanged(ctx: DetectionScope, before: Member): boolean {
   const now = ctx.members.get(before.name);
-  return now?.incarnation === before.incarnation && isLive(now) && sameAddress(now, before);
+  return (
+    now?.incarnation === before.incarnation && isAliveOrSuspect(now) && sameAddress(now, before)
+  );
 }

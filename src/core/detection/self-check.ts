@@ -5,7 +5,7 @@
  */
 
 import type { DetectionScope, Writes } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { announceSelf } from '../membership/nodes.ts';
 
 /** A round is bad if less than this share of the members answers. */
@@ -40,7 +40,7 @@ export class SelfCheck {
     // A member that failed during the cut still counts. Otherwise this node would seem connected among the few others.
     const hasJustFailed =
       member.nodeState === 'failed' && member.nodeStateSince >= this.#connectedAt;
-    return isLive(member) || hasJustFailed;
+    return isAliveOrSuspect(member) || hasJustFailed;
   }
 
   roundEnded(ctx: DetectionScope, asked: number, answered: number): void {

@@ -14,7 +14,7 @@ import type { Ack, Ping, StreamMessage } from '../../model/messages/message.ts';
 import type { Member } from '../../model/members/member.ts';
 import { indexAfter } from '../gossip/ring.ts';
 import type { DetectionScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
 import { addressOf, pingFor } from './pings.ts';
@@ -90,7 +90,7 @@ export class Tethers {
     this.#changesSeen = ctx.census.liveChanges;
     this.#changedAt = ctx.now;
     for (const [tether, { name }] of this.#established) {
-      if (hasLeft || !isLive(ctx.members.get(name))) this.#release(ctx, tether);
+      if (hasLeft || !isAliveOrSuspect(ctx.members.get(name))) this.#release(ctx, tether);
     }
     if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
   }
@@ -101,7 +101,7 @@ export class Tethers {
     this.#reviewAt = Infinity;
     if (ctx.localState !== 'alive') return;
     for (const name of this.#passedOver.keys()) {
-      if (!isLive(ctx.members.get(name))) this.#passedOver.delete(name);
+      if (!isAliveOrSuspect(ctx.members.get(name))) this.#passedOver.delete(name);
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
@@ -159,7 +159,7 @@ export class Tethers {
     const name = ping.sourceNode;
     const accepted = [...this.#established].filter(([, { isDialled }]) => !isDialled);
     const hasCapacity = accepted.length < tethersAcceptedMax;
-    if (!hasCapacity || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
+    if (!hasCapacity || ctx.localState !== 'alive' || !isAliveOrSuspect(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
     // A node dials again only if it has lost its tether. So close any older tether from the same node.
@@ -207,7 +207,7 @@ export class Tethers {
     let retryAt = Infinity;
     for (let step = 0; step < ring.length && next.length < tethersDialled; step += 1) {
       const member = ctx.members.get(ring[(first + step) % ring.length] as string);
-      if (member === undefined || !isLive(member) || ctx.isSelf(member.name)) continue;
+      if (member === undefined || !isAliveOrSuspect(member) || ctx.isSelf(member.name)) continue;
       const until = this.#holds(member.name) ? 0 : this.#passedOverUntil(member);
       if (until <= ctx.now) next.push(member);
       else retryAt = Math.min(retryAt, until);

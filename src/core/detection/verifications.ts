@@ -13,7 +13,7 @@ import type { Member } from '../../model/members/member.ts';
 import type { Dead } from '../../model/messages/message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { DetectionScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, expireSuspicion } from '../membership/nodes.ts';
 import { accusationOf, gossipAccusationAgain } from './accusations.ts';
@@ -176,7 +176,7 @@ function needsVerification(ctx: DetectionScope, dead: Dead, member: Member): boo
   const { node, from, incarnation } = dead;
   if (from.length > nodeNameLengthMax) return false;
   if (from === node || ctx.isSelf(node)) return false;
-  if (!isLive(member) || incarnation < member.incarnation) return false;
+  if (!isAliveOrSuspect(member) || incarnation < member.incarnation) return false;
   return !isVerified(ctx, ctx.suspicions.get(node));
 }
 
@@ -188,6 +188,6 @@ function isVerified(ctx: DetectionScope, suspicion: Suspicion | undefined): bool
 /** Whether the accusation still applies: the member has not refuted it, moved, failed or left. */
 function isCurrent(ctx: DetectionScope, { target, incarnation }: Verification): boolean {
   const member = ctx.members.get(target.name);
-  if (member === undefined || !isLive(member)) return false;
+  if (member === undefined || !isAliveOrSuspect(member)) return false;
   return member.incarnation <= incarnation && sameAddress(member, target);
 }

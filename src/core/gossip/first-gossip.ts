@@ -8,7 +8,7 @@ import type { Member } from '../../model/members/member.ts';
 import { sample } from '../../utils/random.ts';
 import { neighboursOf, robustDegree, withSpares } from './ring.ts';
 import type { GossipScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { hasFirstRounds, fitsAnother, sendUnsentBroadcasts } from './gossip.ts';
 
@@ -144,5 +144,5 @@ function targets(ctx: GossipScope): readonly Member[] {
 }
 
 function isTarget(ctx: GossipScope, name: string): boolean {
-  return !ctx.isSelf(name) && isLive(ctx.members.get(name));
+  return !ctx.isSelf(name) && isAliveOrSuspect(ctx.members.get(name));
 }

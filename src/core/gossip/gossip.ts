@@ -7,7 +7,7 @@ import { batchBytesMax } from '../../model/messages/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import { compoundHeaderBytes, compoundPartBytes } from '../bounds.ts';
 import type { GossipScope, ViewScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { compoundPartsMax } from '../../model/messages/message-bounds.ts';
 
@@ -27,7 +27,7 @@ export function gossip(
   for (const name of sample(ctx.roster.names, receivers, ctx.random, isTarget(ctx))) {
     const member = ctx.members.get(name);
     if (member === undefined) continue;
-    if (isLive(member)) {
+    if (isAliveOrSuspect(member)) {
       if ((isStreaming && hasOnlyFewEvents(ctx)) || !gossipTo(ctx, member)) return;
     } else if (hasBroadcasts(ctx)) greet(member);
   }
@@ -37,7 +37,10 @@ export function gossip(
 export function gossipTo(ctx: GossipScope, member: Member): boolean {
   const parts: Uint8Array[] = [];
   // A packet to a failed member is probably lost, so that packet does not count towards the retransmission limit.
-  fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
+  fillWithBroadcasts(ctx, parts, {
+    bytesFree: packetBudget(ctx),
+    counts: isAliveOrSuspect(member),
+  });
   if (parts.length > 0) sendMessages(ctx, member, parts);
   return parts.length > 0;
 }
@@ -155,7 +158,7 @@ function isTarget(ctx: GossipScope): (name: string) => boolean {
     // Recently failed members still get broadcasts, so that they can refute a false dead message.
     const goneForMs = ctx.now - member.nodeStateSince;
     return (
-      isLive(member) ||
+      isAliveOrSuspect(member) ||
       (member.nodeState === 'failed' && goneForMs <= ctx.options.gossipToTheDeadMs)
     );
   };

@@ -6,7 +6,7 @@
 import { nodeStateNumbers } from '../../model/members/member.ts';
 import type { PushPull } from '../../model/messages/message.ts';
 import type { EngineScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
@@ -127,7 +127,7 @@ function introduce(
     return member?.nodeState === 'alive' ? [ctx.codec.encode(aliveOf(ctx, member))] : [];
   });
   for (const member of ctx.members.values()) {
-    if (!isLive(member) || batch.has(member.name) || ctx.isSelf(member.name)) continue;
+    if (!isAliveOrSuspect(member) || batch.has(member.name) || ctx.isSelf(member.name)) continue;
     sendInPackets(ctx, member, alives);
   }
 }

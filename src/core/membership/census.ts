@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/members/member.ts';
 
-export function isLive(member: Member | undefined): boolean {
+export function isAliveOrSuspect(member: Member | undefined): boolean {
   return member?.nodeState === 'alive' || member?.nodeState === 'suspect';
 }
 
@@ -19,7 +19,7 @@ export class Census {
   replace(before: Member | undefined, after: Member | undefined): void {
     this.#count(before, -1);
     this.#count(after, 1);
-    if (isLive(before) !== isLive(after)) this.liveChanges += 1;
+    if (isAliveOrSuspect(before) !== isAliveOrSuspect(after)) this.liveChanges += 1;
   }
 
   /** Counts the members of a checkpoint. They are one change, which makes the engine open its tethers. */
@@ -30,7 +30,7 @@ export class Census {
 
   #count(member: Member | undefined, by: 1 | -1): void {
     if (member === undefined) return;
-    if (isLive(member)) this.live += by;
+    if (isAliveOrSuspect(member)) this.live += by;
     if (member.memberState !== 'none') this.known += by;
     if (member.memberState === 'failed') this.failed += by;
     if (member.memberState === 'left') this.left += by;

@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/members/member.ts';
 import type { SerfScope } from '../scopes.ts';
-import { isLive } from './census.ts';
+import { isAliveOrSuspect } from './census.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import { reapMember } from './members.ts';
 
@@ -12,7 +12,8 @@ export function reap(ctx: SerfScope): void {
   ctx.arm(options.reapIntervalMs, { kind: 'reap' });
   for (const member of ctx.members.values()) {
     const goneForMs = now - (member.goneSince ?? now);
-    if (member.memberState === 'leaving' && isLive(member)) askWhetherLeaving(ctx, member);
+    if (member.memberState === 'leaving' && isAliveOrSuspect(member))
+      askWhetherLeaving(ctx, member);
     const keepMs = ctx.keepGoneMs.get(member.name);
     const failedMs = keepMs ?? options.reconnectTimeoutMs;
     const leftMs = keepMs ?? options.tombstoneTimeoutMs;

@@ -11,7 +11,7 @@ import type { Candidate, Verdict } from './delegate-request.ts';
 import { foreignPool } from '../joining/consul-pool.ts';
 import type { PendingAlive } from './pending-alive.ts';
 import type { Reads, ViewScope } from '../scopes.ts';
-import { isLive } from './census.ts';
+import { isAliveOrSuspect } from './census.ts';
 
 type Scope = ViewScope & Reads<'delegateCalls'>;
 
@@ -92,7 +92,7 @@ export function vetMerge(
 }
 
 function changesMember(alive: Alive, member: Member | undefined, address: Address): boolean {
-  if (member === undefined || !isLive(member)) return true;
+  if (member === undefined || !isAliveOrSuspect(member)) return true;
   const isElsewhere = member.ip !== address.ip || member.port !== address.port;
   return isElsewhere || !sameBytes(member.meta, alive.meta);
 }

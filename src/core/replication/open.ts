@@ -26,7 +26,7 @@ import { CataloguePush } from './push.ts';
 import { CatalogueState } from './state.ts';
 import { StreamFallback } from './stream-fallback.ts';
 import type { CatalogueScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import type { Timer } from '../timer.ts';
 
 /** Interval at which old tombstones are removed, and members that are long gone leave the digest. */
@@ -318,7 +318,7 @@ export class OpenCatalogue implements CatalogueView {
     }
     this.#lost(name, catalogue.meet(name, epoch));
     this.#noteAge(name);
-    if (isLive(member)) peers.add(member, ctx.now);
+    if (isAliveOrSuspect(member)) peers.add(member, ctx.now);
     else peers.remove(name, ctx.now);
     return this.#pulls.consider();
   }

@@ -4,7 +4,7 @@ import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/messages/message.ts';
 import { carriedOutputs, epochOfMember, idRefusal } from './bounds.ts';
 import type { ViewScope } from '../scopes.ts';
-import { isLive } from '../membership/census.ts';
+import { isAliveOrSuspect } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
@@ -30,7 +30,11 @@ export class CatalogueOutputs {
       return;
     }
     const member = ctx.members.get(owner);
-    if (member === undefined || !isLive(member) || epochOfMember(ctx, member) === undefined) {
+    if (
+      member === undefined ||
+      !isAliveOrSuspect(member) ||
+      epochOfMember(ctx, member) === undefined
+    ) {
       return this.#fail(command, notAsked(owner));
     }
     ctx.outputs.push({

@@ -20,7 +20,7 @@ import type {
   ShownPartitions,
   ShownStep,
 } from './protocol.ts';
-import { keyOf, toShownInstance, toShownNode } from './shown.ts';
+import { instanceKeyOf, toShownInstance, toShownNode } from './shown.ts';
 
 export interface PictureSources {
   readonly node: Pick<FolkmootNode, 'name' | 'members' | 'journal'>;
@@ -171,7 +171,7 @@ export class Picture {
     const instances: ShownInstance[] = [];
     const goneInstances: InstanceKey[] = [];
     for (const { before, now } of this.#touchedInstances.values()) {
-      if (now === undefined) goneInstances.push(keyOf(before as ServiceInstance));
+      if (now === undefined) goneInstances.push(instanceKeyOf(before as ServiceInstance));
       else instances.push(this.#shown(now));
     }
     this.#touchedInstances.clear();

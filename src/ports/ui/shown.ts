@@ -53,6 +53,6 @@ export function toShownInstance(
   };
 }
 
-export function keyOf({ service, node, id }: ServiceInstance): InstanceKey {
+export function instanceKeyOf({ service, node, id }: ServiceInstance): InstanceKey {
   return [service, node, id];
 }

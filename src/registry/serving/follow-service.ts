@@ -36,10 +36,10 @@ export function followService<Meta>(
   if (lifetime.isOver) void followers.stop();
   const subscription = changes$.subscribe({
     next: ({ added, changed, removed }) => {
-      for (const instance of removed) followers.gone(keyOf(instance));
+      for (const instance of removed) followers.gone(instanceKeyOf(instance));
       for (const instance of [...added, ...changed]) {
-        if (service.isOwn(instance) || hasFailed(instance)) followers.gone(keyOf(instance));
-        else followers.present(keyOf(instance), locationOf(instance), instance);
+        if (service.isOwn(instance) || hasFailed(instance)) followers.gone(instanceKeyOf(instance));
+        else followers.present(instanceKeyOf(instance), locationOf(instance), instance);
       }
     },
     complete: () => void followers.stop(),
@@ -79,7 +79,7 @@ function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }
 
-function keyOf({ node, id }: ServiceInstance<unknown>): string {
+function instanceKeyOf({ node, id }: ServiceInstance<unknown>): string {
   return `${encodeURIComponent(node)}/${id}`;
 }
 

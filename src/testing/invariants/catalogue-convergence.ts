@@ -4,7 +4,7 @@ import type { CatalogueView } from '../../catalogue/view.ts';
 import { sameBodies } from './catalogue-checker.ts';
 import { describeHead, describeState, sameState, stateOf } from './catalogue-history.ts';
 import type { OwnerState } from './catalogue-history.ts';
-import { isLive } from './convergence.ts';
+import { isActive } from './convergence.ts';
 import type { SimulatedNode } from '../nodes/simulated-node.ts';
 
 interface Holder {
@@ -24,7 +24,7 @@ export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string |
   const paused = new Set<string>();
   for (const node of nodes) {
     if (node.isPaused) paused.add(node.name);
-    if (!isLive(node) || node.catalogue === undefined) continue;
+    if (!isActive(node) || node.catalogue === undefined) continue;
     const { name, catalogue } = node;
     holders.set(name, { node, catalogue, state: stateOf(catalogue, name) });
   }

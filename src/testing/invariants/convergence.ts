@@ -18,7 +18,7 @@ export interface ConvergenceRules {
 }
 
 /** Whether a node is running, is not paused, and has not started to leave. */
-export function isLive(node: SimulatedNode): boolean {
+export function isActive(node: SimulatedNode): boolean {
   return node.isUp && !node.isPaused && node.localState === 'alive';
 }
 
@@ -65,7 +65,7 @@ function truthOf(nodes: Iterable<SimulatedNode>): Truth | string {
   const open = new Set<string>();
   for (const node of nodes) {
     if (node.isPaused) open.add(node.name);
-    if (!isLive(node)) continue;
+    if (!isActive(node)) continue;
     const other = live.get(node.name);
     if (other !== undefined) return `${other.id} and ${node.id} are both named ${node.name}`;
     live.set(node.name, node);

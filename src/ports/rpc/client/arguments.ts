@@ -28,7 +28,7 @@ export function listOf(texts: readonly string[] | string): readonly string[] {
   return typeof texts === 'string' ? [texts].filter(Boolean) : texts;
 }
 
-export function keyOf(key: string): string {
+export function base64KeyOf(key: string): string {
   const given: unknown = key;
   return isBytes(given) ? Buffer.from(given).toString('base64') : key;
 }

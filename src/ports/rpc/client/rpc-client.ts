@@ -24,7 +24,7 @@ import { refuseOldNode } from '../../../system/processes/old-node.ts';
 import type { ExtensionName } from '../server/extensions.ts';
 import { agentMember } from './agent-member.ts';
 import type { AgentMember } from './agent-member.ts';
-import { keyOf, listOf, payloadOf, tagsOf } from './arguments.ts';
+import { base64KeyOf, listOf, payloadOf, tagsOf } from './arguments.ts';
 import { Following } from './following.ts';
 import type { FollowOptions } from './following.ts';
 import { Link } from './link.ts';
@@ -256,15 +256,15 @@ export class RpcClient implements AsyncDisposable {
   }
 
   async installKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('install-key', { Key: keyOf(key) }));
+    return keyReport(await this.request('install-key', { Key: base64KeyOf(key) }));
   }
 
   async useKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('use-key', { Key: keyOf(key) }));
+    return keyReport(await this.request('use-key', { Key: base64KeyOf(key) }));
   }
 
   async removeKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('remove-key', { Key: keyOf(key) }));
+    return keyReport(await this.request('remove-key', { Key: base64KeyOf(key) }));
   }
 
   async listKeys(): Promise<RpcKeyReport> {

@@ -47,7 +47,7 @@ export const tooManyStreams =
   'Too many streams on one connection: stop some, or open another connection';
 
 /** Converts a sequence number to a map key, so that a number and an equal bigint give the same key. */
-const keyOf = (seq: Uint64): string => String(seq);
+const sequenceKeyOf = (seq: Uint64): string => String(seq);
 
 export class ClientStreams {
   readonly #options: StreamsOptions;
@@ -68,7 +68,7 @@ export class ClientStreams {
   }
 
   has(seq: Uint64): boolean {
-    return this.#streams.has(keyOf(seq));
+    return this.#streams.has(sequenceKeyOf(seq));
   }
 
   get hasMonitor(): boolean {
@@ -85,7 +85,7 @@ export class ClientStreams {
       // An error means that the node has ended. The connection ends with the node, so there is nothing to do.
       error: () => undefined,
     });
-    this.#streams.set(keyOf(seq), subscription);
+    this.#streams.set(sequenceKeyOf(seq), subscription);
   }
 
   startMonitor(seq: Uint64, line$: Observable<string>): void {
@@ -93,12 +93,12 @@ export class ClientStreams {
       next: (Log) => this.#send(seq, encodeValue(logRecord, { Log })),
       error: () => undefined,
     });
-    this.#monitor = { key: keyOf(seq), subscription };
+    this.#monitor = { key: sequenceKeyOf(seq), subscription };
   }
 
   /** Streams the values of a `folkmoot-*` command to the client, as JSON. */
   startValues(seq: Uint64, value$: Observable<unknown>, isState: boolean): void {
-    const key = keyOf(seq);
+    const key = sequenceKeyOf(seq);
     let lastBytes = 0;
     const send = (Type: string, value: unknown, isLast: boolean): void => {
       const Json = jsonTextOf(value);
@@ -123,7 +123,7 @@ export class ClientStreams {
 
   /** Ends the stream that the request `seq` started. Also works for the log stream. Ignores an unknown `seq`. */
   stop(seq: Uint64): void {
-    const key = keyOf(seq);
+    const key = sequenceKeyOf(seq);
     this.#streams.get(key)?.unsubscribe();
     this.#streams.delete(key);
     if (this.#monitor?.key !== key) return;
