@@ -5,7 +5,7 @@
  */
 
 import { pause } from '../bench/harness/pause.ts';
-import { Crew } from '../test/support/processes/crew.ts';
+import { Resources } from '../test/support/processes/resources.ts';
 import { startGoAgent } from '../test/support/agents/go-agent.ts';
 import type { GoAgent } from '../test/support/agents/go-agent.ts';
 import { startHostedNode } from '../test/support/nodes/folkmoot-host.ts';
@@ -32,30 +32,30 @@ export default stressScenario({
   about: 'main threads that compute, collect garbage or dump their heap: who is suspected?',
   options: { seconds: 60 },
   async run({ seconds }) {
-    const crew = new Crew();
+    const resources = new Resources();
     try {
-      return { ...(await trouble(crew, seconds * 1_000)), ran: seconds };
+      return { ...(await trouble(resources, seconds * 1_000)), ran: seconds };
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 });
 
-async function trouble(crew: Crew, forMs: number): Promise<Report> {
+async function trouble(resources: Resources, forMs: number): Promise<Report> {
   const peer = newestPeer();
   if (peer === undefined) throw new Error('There is no Go agent: npm run setup says why.');
   const profile = 'lan';
   const agents: GoAgent[] = [];
   for (let place = 0; place < agentsOfGo; place += 1) {
     const join = agents.map(({ address }) => address);
-    agents.push(crew.add(await startGoAgent({ peer, profile, name: `go-${place}`, join })));
+    agents.push(resources.add(await startGoAgent({ peer, profile, name: `go-${place}`, join })));
   }
   const [first] = agents;
-  const watcher = crew.add(await startHostedNode({ name: 'watcher', profile }));
+  const watcher = resources.add(await startHostedNode({ name: 'watcher', profile }));
   await watcher.join(first?.address ?? '');
   const results: Doubts[] = [];
   for (const [place, kind] of troubles.entries()) {
-    const subject = crew.add(await startHostedNode({ name: `subject-${place}`, profile }));
+    const subject = resources.add(await startHostedNode({ name: `subject-${place}`, profile }));
     await subject.join(first?.address ?? '');
     await (kind === 'stopped' ? stopAndGo(subject, forMs) : subject.host.keepBusy(kind, forMs));
     results.push({ trouble: kind, ...(await doubtsOf(subject.name, agents, watcher)) });

@@ -20,7 +20,7 @@ import { createRegistry } from 'folkmoot/registry';
 import { startFolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
 import { makeFolder, removeFolder } from '../test/support/machine/temporary-folder.ts';
 import { Child } from '../test/support/processes/child.ts';
-import { Crew } from '../test/support/processes/crew.ts';
+import { Resources } from '../test/support/processes/resources.ts';
 import { waitFor } from '../test/support/results/wait-for.ts';
 import { ConsulServer } from '../test/support/servers/consul-server.ts';
 import { EtcdServer } from '../test/support/servers/etcd-server.ts';
@@ -42,19 +42,21 @@ export default stressScenario({
   async run({ to, instances, ttl, seconds, rounds }) {
     const startServer = servers[to];
     if (startServer === undefined) throw new Error(`--to: give ${Object.keys(servers).join(', ')}`);
-    const crew = new Crew();
+    const resources = new Resources();
     const mirrors: Child[] = [];
     try {
-      const server = await startServer(crew);
-      const agent = crew.add(await startFolkmootAgent({ flags: ['-registry'], logLevel: 'file' }));
-      const registrations = await startFleet(crew, agent.address, instances);
+      const server = await startServer(resources);
+      const agent = resources.add(
+        await startFolkmootAgent({ flags: ['-registry'], logLevel: 'file' }),
+      );
+      const registrations = await startFleet(resources, agent.address, instances);
       await waitFor(async () => (await agent.rpc(countInstances)) === instances, { deadlineMs });
-      const copies = new Copies(crew.add(await server.connect()));
-      crew.add(changeSteadily(registrations));
+      const copies = new Copies(resources.add(await server.connect()));
+      resources.add(changeSteadily(registrations));
       const startMirror = (): Child => {
         const flags = ['-from=gossip', `-to=${server.url}`, `-rpc-addr=${agent.rpcAddress}`];
         const args = [script, 'mirror', ...flags, `-ttl=${ttl}s`];
-        const mirror = crew.add(new Child({ command: process.execPath, args }));
+        const mirror = resources.add(new Child({ command: process.execPath, args }));
         mirrors.push(mirror);
         return mirror;
       };
@@ -90,7 +92,7 @@ export default stressScenario({
       await server.wipe();
       await measure('after the server has lost all data', active, async () => {
         // The first reader keeps its list through an outage, and may never see the loss.
-        const restored = new Copies(crew.add(await server.connect()));
+        const restored = new Copies(resources.add(await server.connect()));
         await waitFor(() => restored.countOf(active) === instances, { deadlineMs });
       });
       active.signal('SIGINT');
@@ -102,7 +104,7 @@ export default stressScenario({
         const warnings = lines.filter((line) => !line.startsWith('Mirror '));
         for (const line of warnings.slice(0, 10)) console.log(line);
       }
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 });
@@ -139,9 +141,9 @@ interface Server {
   connect(): Promise<Registry>;
 }
 
-const servers: Readonly<Record<string, (crew: Crew) => Promise<Server>>> = {
-  etcd: async (crew) => {
-    const etcd = crew.add(await EtcdServer.start());
+const servers: Readonly<Record<string, (resources: Resources) => Promise<Server>>> = {
+  etcd: async (resources) => {
+    const etcd = resources.add(await EtcdServer.start());
     const wipe = () => etcd.kill().then(() => etcd.start({ hasUsers: false }));
     await wipe();
     const host = `127.0.0.1:${etcd.port}`;
@@ -154,8 +156,8 @@ const servers: Readonly<Record<string, (crew: Crew) => Promise<Server>>> = {
       connect: () => connectEtcd({ url: `https://${host}`, tls }),
     };
   },
-  zookeeper: async (crew) => {
-    const zooKeeper = crew.add(await ZooKeeperServer.start({ isLarge: true }));
+  zookeeper: async (resources) => {
+    const zooKeeper = resources.add(await ZooKeeperServer.start({ isLarge: true }));
     const { port } = zooKeeper;
     return {
       url: `zookeeper://127.0.0.1:${port}`,
@@ -164,12 +166,12 @@ const servers: Readonly<Record<string, (crew: Crew) => Promise<Server>>> = {
       connect: () => connectZooKeeper({ servers: `127.0.0.1:${port}` }),
     };
   },
-  consul: async (crew) => {
+  consul: async (resources) => {
     // With a data folder, the agent writes a file for each renewal, as it does in production.
     const folder = makeFolder();
-    crew.add({ [Symbol.asyncDispose]: () => removeFolder(folder) });
+    resources.add({ [Symbol.asyncDispose]: () => removeFolder(folder) });
     const flags = [`-data-dir=${folder}`];
-    const consul = crew.add(await ConsulServer.start({ open: true, flags }));
+    const consul = resources.add(await ConsulServer.start({ open: true, flags }));
     const { port, url } = consul;
     return {
       url: `consul://127.0.0.1:${port}`,
@@ -185,7 +187,7 @@ const servers: Readonly<Record<string, (crew: Crew) => Promise<Server>>> = {
 };
 
 async function startFleet(
-  crew: Crew,
+  resources: Resources,
   seed: string,
   instances: number,
 ): Promise<readonly Registration[]> {
@@ -195,7 +197,7 @@ async function startFleet(
     const first = registrations.length;
     const name = `machine-${first / instancesPerNode}`;
     const node = await createNode({ name, bind: '127.0.0.1:0', logger: false });
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
     const registry = await createRegistry(node);
     const length = Math.min(instancesPerNode, instances - first);
     const registered = Array.from({ length }, (_, index) => {

@@ -14,7 +14,7 @@ import {
   ConsulServer,
   consulToken as token,
 } from '../test/support/servers/consul-server.ts';
-import { Crew } from '../test/support/processes/crew.ts';
+import { Resources } from '../test/support/processes/resources.ts';
 import { startFolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../test/support/agents/folkmoot-agent.ts';
 import { TcpGate } from '../test/support/network/tcp-gate.ts';
@@ -35,11 +35,11 @@ export default stressScenario({
   options: { services: 10, minutes: 10, everyMs: 15_000, seed: 1 },
   async run({ services, minutes, everyMs, seed }) {
     if (consulPeer?.status !== 'ready') throw new Error('Consul is missing: npm run setup');
-    const crew = new Crew();
+    const resources = new Resources();
     try {
-      return await play(await World.open(crew, services), { minutes, everyMs, seed });
+      return await play(await World.open(resources, services), { minutes, everyMs, seed });
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 });
@@ -88,7 +88,7 @@ async function play(world: World, { minutes, everyMs, seed }: Course): Promise<R
 class World {
   longestGapMs = 0;
   readonly names: readonly string[];
-  readonly #crew: Crew;
+  readonly #resources: Resources;
   readonly #consul: ConsulServer;
   readonly #agent: FolkmootAgent;
   readonly #gates: { readonly consul: TcpGate; readonly agent: TcpGate };
@@ -99,12 +99,12 @@ class World {
   #changes = 0;
 
   private constructor(
-    crew: Crew,
+    resources: Resources,
     names: readonly string[],
     parts: { consul: ConsulServer; agent: FolkmootAgent; program: Registry },
     gates: { consul: TcpGate; agent: TcpGate },
   ) {
-    this.#crew = crew;
+    this.#resources = resources;
     this.names = names;
     this.#consul = parts.consul;
     this.#agent = parts.agent;
@@ -112,22 +112,22 @@ class World {
     this.#gates = gates;
   }
 
-  static async open(crew: Crew, services: number): Promise<World> {
+  static async open(resources: Resources, services: number): Promise<World> {
     const names = Array.from({ length: services }, (_, index) => `service-${index}`);
     const declared = names.map((service, index) => ({ service, port: 1_000 + index }));
-    const consul = crew.add(await ConsulServer.start());
-    const agent = crew.add(
+    const consul = resources.add(await ConsulServer.start());
+    const agent = resources.add(
       await startFolkmootAgent({ name: 'a', logLevel: 'file', config: { services: declared } }),
     );
-    const program = crew.add(await connectConsul({ url: consul.url, token, logger: false }));
+    const program = resources.add(await connectConsul({ url: consul.url, token, logger: false }));
     for (const [index, service] of names.entries()) {
       await program.register({ service, address: '127.0.0.1', port: 2_000 + index });
     }
     const gates = {
-      consul: crew.add(await TcpGate.inFrontOf(consul.port)),
-      agent: crew.add(await TcpGate.inFrontOf(Number(agent.rpcAddress.split(':')[1]))),
+      consul: resources.add(await TcpGate.inFrontOf(consul.port)),
+      agent: resources.add(await TcpGate.inFrontOf(Number(agent.rpcAddress.split(':')[1]))),
     };
-    const world = new World(crew, names, { consul, agent, program }, gates);
+    const world = new World(resources, names, { consul, agent, program }, gates);
     const url = `consul://127.0.0.1:${gates.consul.port}`;
     for (const way of [
       ['-from=gossip', `-to=${url}`],
@@ -188,7 +188,7 @@ class World {
       CONSUL_HTTP_TOKEN: token,
     };
     const command = { command: process.execPath, args: [script, subcommand, ...args], env };
-    return this.#crew.add(new Child(command));
+    return this.#resources.add(new Child(command));
   }
 
   async #restartAgent(): Promise<void> {

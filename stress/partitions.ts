@@ -5,7 +5,7 @@
  */
 
 import { pause } from '../bench/harness/pause.ts';
-import { Crew } from '../test/support/processes/crew.ts';
+import { Resources } from '../test/support/processes/resources.ts';
 import { startGoAgent } from '../test/support/agents/go-agent.ts';
 import { createNetwork } from '../test/support/machine/namespaces.ts';
 import type { Network } from '../test/support/machine/namespaces.ts';
@@ -38,11 +38,11 @@ export default stressScenario({
   options: { nodes: 8, minutes: 10, breakMsMax: 60_000, seed: 1 },
   async run(options) {
     const network = await createNetwork(options.nodes);
-    const crew = new Crew();
+    const resources = new Resources();
     try {
-      return await breakAndMend(network, crew, options);
+      return await breakAndMend(network, resources, options);
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
       await network[Symbol.asyncDispose]();
     }
   },
@@ -55,9 +55,9 @@ interface Plan {
   readonly seed: number;
 }
 
-async function breakAndMend(network: Network, crew: Crew, plan: Plan): Promise<Result> {
+async function breakAndMend(network: Network, resources: Resources, plan: Plan): Promise<Result> {
   const { nodes, minutes, breakMsMax, seed } = plan;
-  const observers = await startMembers(network, crew);
+  const observers = await startMembers(network, resources);
   const seers = observers.map(seerOf);
   const expected = new Map(observers.map(({ name, address }) => [name, `${address} alive`]));
   const first = await untilAllSee(seers, expected, agreementDeadlineMs);
@@ -88,7 +88,7 @@ function isBad({ agreement }: Break): boolean {
 }
 
 /** Every other one is Go's. */
-async function startMembers(network: Network, crew: Crew): Promise<readonly Observer[]> {
+async function startMembers(network: Network, resources: Resources): Promise<readonly Observer[]> {
   const peer = newestPeer();
   if (peer === undefined) throw new Error('There is no Go agent: npm run setup says why.');
   const members: (Observer & { join(address: string): Promise<unknown> })[] = [];
@@ -100,7 +100,7 @@ async function startMembers(network: Network, crew: Crew): Promise<readonly Obse
       place % 2 === 0
         ? await startGoAgent({ ...host, peer, port, name, profile, config })
         : await startHostedNode({ ip: host.ip, port, name, profile, limits }, host);
-    members.push(crew.add(member));
+    members.push(resources.add(member));
     if (members[0] !== undefined && place > 0) await member.join(members[0].address);
   }
   return members;

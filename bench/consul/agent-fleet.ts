@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/processes/child.ts';
-import type { Crew } from '../../test/support/processes/crew.ts';
+import type { Resources } from '../../test/support/processes/resources.ts';
 import { serverProgram } from '../../test/support/machine/peer-records.ts';
 import { freePort } from '../../test/support/machine/ports.ts';
 import { temporaryFolder } from '../../test/support/machine/temporary-folder.ts';
@@ -17,15 +17,15 @@ export interface FleetAgent {
 const ip = '127.0.0.1';
 const program = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 
-/** Resolves when each agent lists all. `crew` ends them. */
+/** Resolves when each agent lists all. `resources` ends them. */
 export async function startAgentFleet(
   kind: 'go' | 'folkmoot',
   count: number,
-  crew: Crew,
+  resources: Resources,
 ): Promise<readonly FleetAgent[]> {
   const consul = serverProgram('consul');
   if ('reason' in consul) throw new Error(`there is no Consul: ${consul.reason}`);
-  const folder = crew.add(temporaryFolder()).path;
+  const folder = resources.add(temporaryFolder()).path;
   const seed = await freePort(ip);
   const agents: FleetAgent[] = [];
   for (let at = 0; at < count; at += 1) {
@@ -54,7 +54,7 @@ export async function startAgentFleet(
         ? { command: consul.binary, args: [...common, ...forConsul] }
         : { command: process.execPath, args: [program, ...common, ...forFolkmoot] },
     );
-    crew.add({ [Symbol.asyncDispose]: () => child.kill() });
+    resources.add({ [Symbol.asyncDispose]: () => child.kill() });
     agents.push({ url: `http://${ip}:${http}/v1/`, pid: child.process.pid ?? 0 });
   }
   for (const { url } of agents) {

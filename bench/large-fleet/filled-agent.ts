@@ -1,6 +1,6 @@
 /** An agent of Consul or of Folkmoot that knows many members, each with ten services. */
 
-import type { Crew } from '../../test/support/processes/crew.ts';
+import type { Resources } from '../../test/support/processes/resources.ts';
 import { startBuild, startConsul, whenAnswering } from '../consul/asked-agent.ts';
 import type { AskedAgent } from '../consul/asked-agent.ts';
 import type { Build } from '../harness/builds.ts';
@@ -31,15 +31,19 @@ function metaOf(member: number): Readonly<Record<string, string>> {
   return { build: `build-${member}` };
 }
 
-export async function filledBuild(crew: Crew, build: Build, members: number): Promise<FilledAgent> {
-  const agent = crew.add(await startBuild(build));
+export async function filledBuild(
+  resources: Resources,
+  build: Build,
+  members: number,
+): Promise<FilledAgent> {
+  const agent = resources.add(await startBuild(build));
   await whenAnswering(agent);
   const checks = [{ name: 'http', status: 'passing', kind: 'http' }] as const;
   const fleet = new Fleet(
     (member) => ({ port, tags, meta: new Map(Object.entries(metaOf(member))), checks }),
     servicesOf,
   );
-  crew.add({ [Symbol.asyncDispose]: async () => fleet.close() });
+  resources.add({ [Symbol.asyncDispose]: async () => fleet.close() });
   await fleet.start(Number(agent.gossip.split(':').at(-1)));
   await fleet.join(members);
   const url = `http://${agent.http}/v1/health/node/${crowdName(members - 1)}`;
@@ -49,8 +53,8 @@ export async function filledBuild(crew: Crew, build: Build, members: number): Pr
   return { agent, setStatus: (member, status) => fleet.setStatus(member, status) };
 }
 
-export async function filledConsul(crew: Crew, members: number): Promise<FilledAgent> {
-  const agent = crew.add(await startConsul());
+export async function filledConsul(resources: Resources, members: number): Promise<FilledAgent> {
+  const agent = resources.add(await startConsul());
   await whenAnswering(agent);
   const write = async (operations: readonly object[]): Promise<void> => {
     const body = JSON.stringify(operations);

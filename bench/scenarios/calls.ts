@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/processes/child.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { waitFor } from '../../test/support/results/wait-for.ts';
 import type { Plan } from '../clients/call-cost/cpu-times.ts';
 import type { Case, Figure, Samples, Scenario } from '../harness/scenario.ts';
@@ -67,9 +67,9 @@ async function measure(
   protocol: string,
   count: number,
 ): Promise<Samples> {
-  const crew = new Crew();
+  const resources = new Resources();
   const ask = <Result>(...args: string[]): Promise<Result> =>
-    resultOf(crew.add(new Child({ command: process.execPath, args: [program, ...args] })));
+    resultOf(resources.add(new Child({ command: process.execPath, args: [program, ...args] })));
   try {
     const ports = await ask<number[]>('serve', protocol, String(count));
     const times = await ask<Record<string, number>>('call', JSON.stringify({ ...plan, ports }));
@@ -79,7 +79,7 @@ async function measure(
     ]);
     return Object.fromEntries(entries) as Samples;
   } finally {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
   }
 }
 

@@ -1,7 +1,7 @@
 /** How soon a change reaches a waiting client at every agent while other services keep changing, beside Consul. */
 
 import { readFileSync } from 'node:fs';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { startAgentFleet } from '../consul/agent-fleet.ts';
 import type { FleetAgent } from '../consul/agent-fleet.ts';
 import { pause } from '../harness/pause.ts';
@@ -55,10 +55,14 @@ export const changes: Scenario = {
   ],
   quickCases: [{ label: 'N = 2, 20 a second', nodes: 2, profile: 'lan', perSecond: 20 }],
   async run({ kind, isQuick, case: load }) {
-    const crew = new Crew();
+    const resources = new Resources();
     const done = new AbortController();
     try {
-      const agents = await startAgentFleet(kind === 'go' ? 'go' : 'folkmoot', load.nodes, crew);
+      const agents = await startAgentFleet(
+        kind === 'go' ? 'go' : 'folkmoot',
+        load.nodes,
+        resources,
+      );
       const scale = isQuick ? 0.02 : 1;
       const measureBoth = async (): Promise<Samples> => {
         const warmAt = performance.now() + scale * 75_000;
@@ -73,7 +77,7 @@ export const changes: Scenario = {
       ]);
       return samples;
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 };

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/processes/child.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { serverProgram } from '../../test/support/machine/peer-records.ts';
 import { UdpPinger } from '../../test/support/network/udp-pinger.ts';
 import { nodeName, service, startAskedAgent } from '../consul/asked-agent.ts';
@@ -41,14 +41,16 @@ export const consulPorts: Scenario = {
   quickCases: [sizeOf(3)],
   async run({ kind, isQuick, case: { nodes: instances } }) {
     if ('reason' in consul) throw new Error(`there is no Consul: ${consul.reason}`);
-    const crew = new Crew();
+    const resources = new Resources();
     try {
-      const agent = crew.add(await startAskedAgent(kind === 'go' ? 'go' : 'folkmoot', instances));
+      const agent = resources.add(
+        await startAskedAgent(kind === 'go' ? 'go' : 'folkmoot', instances),
+      );
       // Consul takes members of its own kind only.
-      if (kind === 'folkmoot') await crew.add(await startCrowd(5)).join(agent.gossip);
+      if (kind === 'folkmoot') await resources.add(await startCrowd(5)).join(agent.gossip);
       const delays = await changeDelays(agent.http, isQuick ? 2 : 100);
       const port = Number(agent.gossip.split(':').at(-1));
-      const pinger = crew.add(new UdpPinger({ name: nodeName, port }));
+      const pinger = resources.add(new UdpPinger({ name: nodeName, port }));
       const times = isQuick ? quickTimes : normalTimes;
       const path = `/v1/health/service/${service}?passing`;
       const http = await ask(agent, { ...times, protocol: 'http', question: path });
@@ -65,7 +67,7 @@ export const consulPorts: Scenario = {
         ...(kind === 'folkmoot' && { 'probes late': await lateProbes(agent) }),
       } satisfies Samples;
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 };

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { seededRandom } from '../../src/utils/random.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { contenders } from '../clients/uneven-fleet/contenders.ts';
 import type { Answer, Contender } from '../clients/uneven-fleet/contenders.ts';
 import { startInstance, workers } from '../clients/uneven-fleet/instance.ts';
@@ -99,14 +99,14 @@ function scenarioOf(
 }
 
 async function play(scene: Scene): Promise<ReadonlyMap<string, readonly Call[]>> {
-  const crew = new Crew();
+  const resources = new Resources();
   try {
-    const node = crew.add(await createNode({ bind: '127.0.0.1:0', logger: false }));
+    const node = resources.add(await createNode({ bind: '127.0.0.1:0', logger: false }));
     const registry = await createRegistry(node);
     let began = performance.now();
     const now = (): number => performance.now() - began;
     const starting = Array.from({ length: count }, (_, at) => startInstance(at, scene, now));
-    const instances = (await Promise.all(starting)).map((instance) => crew.add(instance));
+    const instances = (await Promise.all(starting)).map((instance) => resources.add(instance));
     const [first, ...others] = instances.map(({ port, weight }, at) => ({
       service: 'web',
       id: `web-${at}`,
@@ -118,7 +118,7 @@ async function play(scene: Scene): Promise<ReadonlyMap<string, readonly Call[]>>
     const players = new Map<string, Contender>();
     for (const [name, create] of Object.entries(contenders)) {
       const contender = await create({ registry, instances, isFirstLate: joinsAtMs > 0 });
-      if (contender !== undefined) players.set(name, crew.add(contender));
+      if (contender !== undefined) players.set(name, resources.add(contender));
     }
     const admitted = pause(joinsAtMs).then(async () => {
       if (first !== undefined) await registry.register(first);
@@ -128,7 +128,7 @@ async function play(scene: Scene): Promise<ReadonlyMap<string, readonly Call[]>>
     began = performance.now();
     return await drive(scene, players, now);
   } finally {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
   }
 }
 

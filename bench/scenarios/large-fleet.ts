@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { decode, encode } from 'dns-packet';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import type { AskedAgent } from '../consul/asked-agent.ts';
 import { pause, until } from '../harness/pause.ts';
 import type { Case, Scenario } from '../harness/scenario.ts';
@@ -36,11 +36,11 @@ export const largeFleet: Scenario = {
   quickCases: [sizeOf(20)],
   async run({ kind, isQuick, case: { nodes } }) {
     if (kind === 'go' && nodes > consulMembersMax) return {};
-    const crew = new Crew();
+    const resources = new Resources();
     try {
       const filled = await (kind === 'go'
-        ? filledConsul(crew, nodes)
-        : filledBuild(crew, kind === 'released' ? kind : 'folkmoot', nodes));
+        ? filledConsul(resources, nodes)
+        : filledBuild(resources, kind === 'released' ? kind : 'folkmoot', nodes));
       const { agent } = filled;
       const { pid = 0 } = agent.child.process;
       if (!isQuick) await pause(10_000);
@@ -53,7 +53,7 @@ export const largeFleet: Scenario = {
         'peak of memory': peakMemoryMb(pid),
       };
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { Child } from '../../test/support/processes/child.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { waitFor } from '../../test/support/results/wait-for.ts';
 import type { Samples, Scenario } from '../harness/scenario.ts';
 import { cpuMs } from '../harness/usage.ts';
@@ -29,28 +29,28 @@ export const logWrite: Scenario = {
   cases,
   quickCases: cases,
   async run({ isQuick }) {
-    const crew = new Crew();
+    const resources = new Resources();
     try {
-      return await measure(crew, isQuick ? 200 : 8_000);
+      return await measure(resources, isQuick ? 200 : 8_000);
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
     }
   },
 };
 
-async function measure(crew: Crew, writes: number): Promise<Samples> {
+async function measure(resources: Resources, writes: number): Promise<Samples> {
   // Loaded here, so that the other benchmarks do not carry them.
   const { createNode, formatAddress } = await import('folkmoot');
   const { createRegistry } = await import('folkmoot/registry');
   const { LogServers } = await import('../../test/support/example-logs/partitioned-log.ts');
-  const node = crew.add(await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' }));
+  const node = resources.add(await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' }));
   const registry = await createRegistry(node);
   const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
-  const servers = crew.add(new LogServers(registry, env));
+  const servers = resources.add(new LogServers(registry, env));
   await servers.start(['a', 'b', 'c']);
   mkdirSync(servers.folderOf('plain'));
   const args = [plainProgram, join(servers.folderOf('plain'), 'log')];
-  const baseline = crew.add(new Child({ command: process.execPath, args }));
+  const baseline = resources.add(new Child({ command: process.execPath, args }));
   const plainPort = Number(await waitFor(() => baseline.lines[0]));
   const ports = registry.resolve('log').map(({ port }) => port);
   const log = await cpuOfWrite(servers.pids, ports, writes);

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeFolder, removeFolder } from '../../test/support/machine/temporary-folder.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { startBuild, startConsul, whenAnswering } from '../consul/asked-agent.ts';
 import type { AskedAgent } from '../consul/asked-agent.ts';
 import { until } from '../harness/pause.ts';
@@ -23,13 +23,13 @@ export const reload: Scenario = {
   cases: [sizeOf(100), sizeOf(1_000)],
   quickCases: [sizeOf(5)],
   async run({ kind, case: { nodes: count } }) {
-    const crew = new Crew();
+    const resources = new Resources();
     const folder = makeFolder();
     const file = join(folder, 'services.json');
     try {
       await writeFile(file, configOf(count, 'v0'));
       const flag = `-config-file=${file}`;
-      const agent = crew.add(
+      const agent = resources.add(
         await (kind === 'go'
           ? startConsul([flag])
           : startBuild(kind === 'released' ? kind : 'folkmoot', [
@@ -52,7 +52,7 @@ export const reload: Scenario = {
       }
       return { 'CPU time': samples };
     } finally {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
       await removeFolder(folder);
     }
   },

@@ -3,17 +3,17 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 import { Child } from '../../test/support/processes/child.ts';
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { UdpPinger } from '../../test/support/network/udp-pinger.ts';
 import { waitFor } from '../../test/support/results/wait-for.ts';
 import { crowdedAgent } from '../../test/integration/rpc/crowd.ts';
 
 it('an agent answers probes within 50 ms, despite a crowd at its RPC port', async () => {
-  await using crew = new Crew();
-  const controlPort = await startBareResponder(crew);
-  const { agent, rogues, crowd } = await crowdedAgent(crew);
-  const pinged = crew.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
-  const control = crew.add(new UdpPinger({ name: 'control', port: controlPort }, 5));
+  await using resources = new Resources();
+  const controlPort = await startBareResponder(resources);
+  const { agent, rogues, crowd } = await crowdedAgent(resources);
+  const pinged = resources.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
+  const control = resources.add(new UdpPinger({ name: 'control', port: controlPort }, 5));
   await crowd();
   rogues.end();
   const [folkmoot, bare] = await Promise.all([pinged.report(), control.report()]);
@@ -25,11 +25,11 @@ it('an agent answers probes within 50 ms, despite a crowd at its RPC port', asyn
 });
 
 /** Where a process answers that has nothing else to do. */
-async function startBareResponder(crew: Crew): Promise<number> {
+async function startBareResponder(resources: Resources): Promise<number> {
   const args = [
     fileURLToPath(new URL('../../test/support/network/bare-responder.mjs', import.meta.url)),
   ];
-  const child = crew.add(new Child({ command: process.execPath, args }));
+  const child = resources.add(new Child({ command: process.execPath, args }));
   const port = await waitFor(() => /^port (?<port>\d+)/.exec(child.text())?.groups?.['port'], {
     describe: 'the responder says where it is',
   });

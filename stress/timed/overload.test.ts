@@ -6,16 +6,16 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { Agent, request } from 'undici';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../test/support/processes/crew.ts';
+import { Resources } from '../../test/support/processes/resources.ts';
 import { cluster } from '../../test/integration/serving/busy-cluster.ts';
 
 /** Starts three servers and a client for them. Each server has answered once, so none is still starting. */
-async function service(crew: Crew, calledBy: 'name' | 'list') {
-  const all = crew.add(await cluster());
+async function service(resources: Resources, calledBy: 'name' | 'list') {
+  const all = resources.add(await cluster());
   for (const name of ['a', 'b', 'c']) all.start(name);
   const { statuses, origins } = await all.follow(3);
   const dispatcher = calledBy === 'name' ? registryDispatcher(all.registry) : new Agent();
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  resources.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
   const urls = origins.map((url) => (calledBy === 'name' ? 'http://web.service.folkmoot' : url));
   const isAnswered = (url: string): Promise<boolean> =>
     request(url, { dispatcher, signal: AbortSignal.timeout(10_000) })
@@ -34,9 +34,9 @@ async function service(crew: Crew, calledBy: 'name' | 'list') {
 }
 
 it('three overloaded servers answer as many requests by name as by a fixed list', async () => {
-  await using crew = new Crew();
-  const byName = await service(crew, 'name');
-  const byList = await service(crew, 'list');
+  await using resources = new Resources();
+  const byName = await service(resources, 'name');
+  const byList = await service(resources, 'list');
   // One loop sends to both, because a short stall at the start of a rush costs a few percent of its answers.
   const began = performance.now();
   // 75 requests a second for 30 s, then 30 a second for 15 s. The servers can answer 60.

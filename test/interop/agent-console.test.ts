@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
@@ -25,8 +25,8 @@ interface Side {
   readonly nobody: string;
 }
 
-async function startSide(crew: Crew, peer: Peer, kind: 'go' | 'folkmoot'): Promise<Side> {
-  const friend = crew.add(await startGoAgent({ peer, name: 'friend' }));
+async function startSide(resources: Resources, peer: Peer, kind: 'go' | 'folkmoot'): Promise<Side> {
+  const friend = resources.add(await startGoAgent({ peer, name: 'friend' }));
   const port = await freePort('127.0.0.1');
   const flags = [
     '-log-level=info',
@@ -36,7 +36,7 @@ async function startSide(crew: Crew, peer: Peer, kind: 'go' | 'folkmoot'): Promi
     '-replay',
   ];
   const options = { name: 'self', port, flags, config };
-  const agent = crew.add(
+  const agent = resources.add(
     kind === 'go' ? await startGoAgent({ peer, ...options }) : await startFolkmootAgent(options),
   );
   return { agent, friend, nobody: `127.0.0.1:${await freePort('127.0.0.1')}` };
@@ -112,10 +112,10 @@ const isLog = (line: string): boolean => / agent(?:\.ipc)?: | serf: EventMember/
 
 describeWithPeers('the console', (peer) => {
   it('prints the same as a Go agent from start to end, except for the reasons of failures', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const sides = await Promise.all([
-      startSide(crew, peer, 'go'),
-      startSide(crew, peer, 'folkmoot'),
+      startSide(resources, peer, 'go'),
+      startSide(resources, peer, 'folkmoot'),
     ]);
     await Promise.all(sides.map(drive));
     const [go = [], folkmoot = []] = sides.map(inWords);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 import { connectRpc } from '../../src/ports/rpc/index.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -98,17 +98,17 @@ async function whatItIs(address: string): Promise<object> {
 
 describeWithPeers('a directory that is days old', (peer) => {
   it('gives the same result with a Go agent, then a Folkmoot agent, then the Go agent again', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     await mkdir(join(folder, 'conf'));
-    const friend = crew.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
+    const friend = resources.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
     await friend.serf('keys', `-install=${second}`);
     await writeDirectory(folder, friend.address);
     const flags = [`-config-dir=${join(folder, 'conf')}`];
     const port = await freePort('127.0.0.1');
     const place = { name: 'moved', port, flags };
 
-    const go = crew.add(await startGoAgent({ peer, ...place }));
+    const go = resources.add(await startGoAgent({ peer, ...place }));
     const asGo = await whatItIs(go.rpcAddress);
     expect(asGo).toMatchObject({
       members: [
@@ -137,7 +137,7 @@ describeWithPeers('a directory that is days old', (peer) => {
     go.signal('SIGTERM');
     await go.exitCode();
 
-    const folkmoot = crew.add(await startFolkmootAgent(place));
+    const folkmoot = resources.add(await startFolkmootAgent(place));
     expect(await whatItIs(folkmoot.rpcAddress)).toEqual(asGo);
     folkmoot.signal('SIGTERM');
     expect(await folkmoot.exitCode()).toBe(1);
@@ -146,7 +146,7 @@ describeWithPeers('a directory that is days old', (peer) => {
     // The first Go agent has written its own entry on to the torn line. The next one might rejoin by that entry,
     // which is itself, and stay alone.
     await appendFile(join(folder, 'snapshot'), 'not-alive: torn 127.0alive: moved\n');
-    const again = crew.add(await startGoAgent({ peer, ...place }));
+    const again = resources.add(await startGoAgent({ peer, ...place }));
     expect(await whatItIs(again.rpcAddress)).toEqual(asGo);
   });
 });

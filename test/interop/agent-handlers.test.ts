@@ -5,7 +5,7 @@ import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
@@ -75,14 +75,18 @@ function sortTags(record: string): string {
 }
 
 /** A Go agent and a Folkmoot agent with the same handler and tags, and a third that makes things happen. */
-async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unknown>> = {}) {
-  const place = crew.add(new Place(makeFolder()));
+async function cluster(
+  resources: Resources,
+  peer: Peer,
+  more: Readonly<Record<string, unknown>> = {},
+) {
+  const place = resources.add(new Place(makeFolder()));
   await writeFile(place.script, script);
   await chmod(place.script, 0o755);
   const tags = { role: 'web', dc: 'east', 'bad-tag': 'ü =x' };
   const config = { event_handlers: [place.script], tags, ...more };
-  const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
-  const folkmoot = crew.add(
+  const go = resources.add(await startGoAgent({ peer, name: 'go', config }));
+  const folkmoot = resources.add(
     await startFolkmootAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
   );
   for (const [name, other] of [
@@ -99,7 +103,7 @@ async function cluster(crew: Crew, peer: Peer, more: Readonly<Record<string, unk
     tags: { role: 'db' },
     join: [folkmoot.address],
   });
-  crew.add(third);
+  resources.add(third);
   return { place, third };
 }
 
@@ -127,8 +131,8 @@ async function ask(agent: GoAgent, timeout: string, ...query: readonly string[])
 
 describeWithPeers('the same script', (peer) => {
   it('gets the same input from both agents for members that join, change and leave', async () => {
-    await using crew = new Crew();
-    const { place, third } = await cluster(crew, peer);
+    await using resources = new Resources();
+    const { place, third } = await cluster(resources, peer);
     expect(await expectSame(place, 'third\t127.0.0.1\tdb\trole=db\n')).toHaveLength(1);
     await third.setTags({ role: 'cache', b: '1', a: '2' });
     await expectSame(place, 'third\t127.0.0.1\tcache\ta=2,b=1,role=cache\n');
@@ -137,8 +141,8 @@ describeWithPeers('the same script', (peer) => {
   });
 
   it('gets the same names, times and payloads of events from both agents', async () => {
-    await using crew = new Crew();
-    const { place, third } = await cluster(crew, peer);
+    await using resources = new Resources();
+    const { place, third } = await cluster(resources, peer);
     await third.emit('deploy', 'v1.2 ü');
     await third.emit('bare');
     await third.serf('event', '-coalesce=true', 'two words', 'a\nb\n');
@@ -151,8 +155,8 @@ describeWithPeers('the same script', (peer) => {
   });
 
   it('answers queries alike under both agents, and gives no answer if it fails or prints too much', async () => {
-    await using crew = new Crew();
-    const { place, third } = await cluster(crew, peer);
+    await using resources = new Resources();
+    const { place, third } = await cluster(resources, peer);
     const answer = 'out\nerr\nagain east\n';
     expect(await ask(third, '5s', 'ask', 'x')).toEqual({ go: answer, folkmoot: answer });
     expect(await ask(third, '1s', 'fail')).toEqual({});
@@ -164,8 +168,8 @@ describeWithPeers('the same script', (peer) => {
   });
 
   it('answers a query with the end of a long output, if answers may be that long', async () => {
-    await using crew = new Crew();
-    const { third } = await cluster(crew, peer, { query_response_size_limit: 9_000 });
+    await using resources = new Resources();
+    const { third } = await cluster(resources, peer, { query_response_size_limit: 9_000 });
     const { go, folkmoot } = (await ask(third, '5s', 'long')) as Record<string, string | undefined>;
     expect(go).toHaveLength(8_192);
     expect(go).toMatch(/\n2999\n3000\n$/);
@@ -173,8 +177,8 @@ describeWithPeers('the same script', (peer) => {
   });
 
   it('is run for the same events by both, whatever filters stand before it, and in their order', async () => {
-    await using crew = new Crew();
-    const place = crew.add(new Place(makeFolder()));
+    await using resources = new Resources();
+    const place = resources.add(new Place(makeFolder()));
     const file = join(place.path, 'record-');
     const filters = [
       '*',
@@ -201,10 +205,10 @@ describeWithPeers('the same script', (peer) => {
     const config = { event_handlers: handlers };
     // The local profile sends an intent twice only, and both may go to the dead.
     const profile = 'lan';
-    const go = crew.add(await startGoAgent({ peer, profile, name: 'go', config }));
+    const go = resources.add(await startGoAgent({ peer, profile, name: 'go', config }));
     const flags = [`-profile=${profile}`, `-join=${go.address}`];
-    crew.add(await startFolkmootAgent({ name: 'folkmoot', config, flags }));
-    const third = crew.add(
+    resources.add(await startFolkmootAgent({ name: 'folkmoot', config, flags }));
+    const third = resources.add(
       await startGoAgent({ peer, profile, name: 'third', join: [go.address] }),
     );
     /** Which handlers ran for what, in their order. */

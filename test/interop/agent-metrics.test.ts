@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 import { connectRpc } from '../../src/ports/rpc/index.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -94,15 +94,15 @@ async function ask(address: string): Promise<void> {
 
 describeWithPeers('the names of metrics', (peer) => {
   it('are those of the Go agent, but for the documented ones', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
-    const goServer = crew.add(await new Statsd().open());
-    const folkmootServer = crew.add(await new Statsd().open());
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
+    const goServer = resources.add(await new Statsd().open());
+    const folkmootServer = resources.add(await new Statsd().open());
     const encrypt = Buffer.alloc(32, 7).toString('base64');
     const handlers = { event_handlers: ['query:ask=echo yes', 'user:deploy=true'] };
     await writeFile(join(folder, 'keyring'), JSON.stringify([encrypt]));
     const common = { ...handlers, reconnect_interval: '1s' };
-    const go = crew.add(
+    const go = resources.add(
       await startGoAgent({
         peer,
         name: 'go',
@@ -110,7 +110,7 @@ describeWithPeers('the names of metrics', (peer) => {
         config: { ...common, statsd_addr: goServer.address, snapshot_path: join(folder, 'go') },
       }),
     );
-    const folkmoot = crew.add(
+    const folkmoot = resources.add(
       await startFolkmootAgent({
         name: 'folkmoot',
         flags: [`-encrypt=${encrypt}`],
@@ -122,8 +122,8 @@ describeWithPeers('the names of metrics', (peer) => {
       }),
     );
     // Two others: one leaves, one fails. Both agents join, ask, tell and change.
-    const leaver = crew.add(await startGoAgent({ peer, name: 'leaver', encrypt }));
-    const failing = crew.add(await startGoAgent({ peer, name: 'failing', encrypt }));
+    const leaver = resources.add(await startGoAgent({ peer, name: 'leaver', encrypt }));
+    const failing = resources.add(await startGoAgent({ peer, name: 'failing', encrypt }));
     await go.join(leaver.address, failing.address, folkmoot.address);
     await folkmoot.rpc((client) => client.join([leaver.address, failing.address, go.address]));
     for (const { rpcAddress } of [go, folkmoot]) await ask(rpcAddress);

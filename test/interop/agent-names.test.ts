@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
@@ -15,9 +15,9 @@ import { waitFor } from '../support/results/wait-for.ts';
 type Kind = 'go' | 'folkmoot';
 type Agent = GoAgent | FolkmootAgent;
 
-async function start(crew: Crew, peer: Peer, kind: Kind, name: string, join?: Agent) {
+async function start(resources: Resources, peer: Peer, kind: Kind, name: string, join?: Agent) {
   const flags = join === undefined ? [] : [`-join=${join.address}`];
-  return crew.add(
+  return resources.add(
     kind === 'go'
       ? await startGoAgent({ peer, name, flags })
       : await startFolkmootAgent({ name, flags }),
@@ -38,18 +38,18 @@ describeWithPeers('a name that two agents claim', (peer) => {
   ])(
     'is kept by the agent that most members know (%s), and given up by the other (%s)',
     async (...kinds) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const [holder, stranger] = await Promise.all(
-        kinds.map((kind) => start(crew, peer, kind, 'same')),
+        kinds.map((kind) => start(resources, peer, kind, 'same')),
       );
       if (holder === undefined || stranger === undefined) throw new Error('there are two');
       // One vote may be lost on the way.
       const voters = await Promise.all([
-        start(crew, peer, 'go', 'v1', holder),
-        start(crew, peer, 'folkmoot', 'v2', holder),
-        start(crew, peer, 'go', 'v3', holder),
+        start(resources, peer, 'go', 'v1', holder),
+        start(resources, peer, 'folkmoot', 'v2', holder),
+        start(resources, peer, 'go', 'v3', holder),
       ]);
-      const witness = await start(crew, peer, 'folkmoot', 'v4', stranger);
+      const witness = await start(resources, peer, 'folkmoot', 'v4', stranger);
       const [first] = voters;
       await introduce(witness, first);
       // It would hear of its rival by gossip too, but that is left to chance.

@@ -7,7 +7,7 @@ import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { hasLoopbackRange } from '../support/machine/host.ts';
@@ -55,10 +55,15 @@ interface Agents {
 }
 
 /** Starts a member, and returns the function that restarts it. */
-async function startMember(crew: Crew, { go, folkmoot }: Agents, name: string, how: Restart) {
+async function startMember(
+  resources: Resources,
+  { go, folkmoot }: Agents,
+  name: string,
+  how: Restart,
+) {
   const port = await freePort('127.0.0.1');
   const proxy = how.isProxied && (await openRelay({ packet: () => [0] }));
-  if (proxy) crew.add({ [Symbol.asyncDispose]: async () => proxy[Symbol.dispose]() });
+  if (proxy) resources.add({ [Symbol.asyncDispose]: async () => proxy[Symbol.dispose]() });
   const start = async (ip: string, role: string): Promise<FolkmootNode> => {
     const isProxied = proxy !== undefined && ip === '127.0.0.1';
     if (isProxied) proxy.target = port;
@@ -71,13 +76,14 @@ async function startMember(crew: Crew, { go, folkmoot }: Agents, name: string, h
       runtime: 'inline',
       logger: false,
     });
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
     return node;
   };
   const old = await start('127.0.0.1', 'old');
   return async (): Promise<void> => {
     if (how.ending === 'stop') await old.leave();
-    if (how.ending === 'power-loss' && proxy) proxy.target = crew.add(await startMuteServer()).port;
+    if (how.ending === 'power-loss' && proxy)
+      proxy.target = resources.add(await startMuteServer()).port;
     await old.shutdown();
     // Return as soon as the end is known, so that both fall into one burst of events.
     if (how.ending === 'stop') await folkmoot.says(`EventMemberLeave: ${name} `);
@@ -102,7 +108,7 @@ describeWithPeers('the same handler', (peer) => {
     'ends with the right list under Folkmoot after ten quick restarts',
     async () => {
       using lists = temporaryFolder();
-      await using crew = new Crew();
+      await using resources = new Resources();
       for (const name of ['go', 'folkmoot']) await mkdir(join(lists.path, name));
       const expectList = (agent: string, lines: Record<string, string>): Promise<unknown> =>
         waitFor(
@@ -118,13 +124,13 @@ describeWithPeers('the same handler', (peer) => {
           { describe: `the handler of ${agent} has the right list`, deadlineMs: 60_000 },
         );
       const config = { event_handlers: [handler.replace('$LISTS', lists.path)] };
-      const go = crew.add(await startGoAgent({ peer, name: 'go', config }));
-      const folkmoot = crew.add(
+      const go = resources.add(await startGoAgent({ peer, name: 'go', config }));
+      const folkmoot = resources.add(
         await startFolkmootAgent({ name: 'folkmoot', config, flags: [`-join=${go.address}`] }),
       );
       const members = await Promise.all(
         Object.entries(restarts).map(([name, how]) =>
-          startMember(crew, { go, folkmoot }, name, how),
+          startMember(resources, { go, folkmoot }, name, how),
         ),
       );
       for (const agent of ['go', 'folkmoot'])

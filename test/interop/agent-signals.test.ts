@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
@@ -88,15 +88,15 @@ describeWithPeers('at a signal', (peer) => {
   it.for(Object.entries(cases))(
     'a Go agent and a Folkmoot agent end alike: %s',
     async ([name, what]) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const { config, exitCode, status, profile = 'local' } = what;
       // Each leaves a cluster of two, so that how long it takes does not depend on the other.
       const [besideGo, besideFolkmoot] = await Promise.all([
         startGoAgent({ peer, name: 'beside-go', profile }),
         startGoAgent({ peer, name: 'beside-folkmoot', profile }),
       ]);
-      crew.add(besideGo);
-      crew.add(besideFolkmoot);
+      resources.add(besideGo);
+      resources.add(besideFolkmoot);
       const [go, folkmoot] = await Promise.all([
         startGoAgent({ peer, name: `go-${name}`, profile, join: [besideGo.address], config }),
         startFolkmootAgent({
@@ -105,8 +105,8 @@ describeWithPeers('at a signal', (peer) => {
           flags: [`-profile=${profile}`, `-join=${besideFolkmoot.address}`],
         }),
       ]);
-      crew.add(go);
-      crew.add(folkmoot);
+      resources.add(go);
+      resources.add(folkmoot);
       expect(await Promise.all([end(go, what), end(folkmoot, what)])).toEqual([exitCode, exitCode]);
       expect(textOf(folkmoot)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);
       expect(textOf(go)).toMatch(/^==> Caught signal: (?:interrupt|terminated)$/m);

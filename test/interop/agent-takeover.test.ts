@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 import type { RpcClient } from '../../src/ports/rpc/index.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -22,7 +22,7 @@ const [first = '', second = '', third = ''] = keys;
 describeWithPeers('the directory of an agent', (peer) => {
   it('is taken over from a Go agent by a Folkmoot agent, and back', async () => {
     using folder = temporaryFolder();
-    await using crew = new Crew();
+    await using resources = new Resources();
     const config = {
       keyring_file: join(folder.path, 'keyring.json'),
       snapshot_path: join(folder.path, 'snapshot'),
@@ -30,9 +30,9 @@ describeWithPeers('the directory of an agent', (peer) => {
     };
     await writeFile(config.keyring_file, JSON.stringify([first]));
     const port = await freePort('127.0.0.1');
-    const friend = crew.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
+    const friend = resources.add(await startGoAgent({ peer, name: 'friend', encrypt: first }));
 
-    const go = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
+    const go = resources.add(await startGoAgent({ peer, name: 'moved', port, config }));
     await go.join(friend.address);
     await go.serf('tags', '-set=role=web', '-set=dc=east');
     await waitFor(() => go.serf('keys', `-install=${second}`), { describe: 'both take a key' });
@@ -43,7 +43,7 @@ describeWithPeers('the directory of an agent', (peer) => {
     await isWritten(config.snapshot_path, `alive: friend ${friend.address}`);
 
     // Nobody tells it whom to join: the snapshot does. Nor its tags, nor its keys.
-    const folkmoot = crew.add(await startFolkmootAgent({ name: 'moved', port, config }));
+    const folkmoot = resources.add(await startFolkmootAgent({ name: 'moved', port, config }));
     await sees(folkmoot, { role: 'web', dc: 'east' });
     await sees(friend, { role: 'web', dc: 'east' });
     // A key operation asks everybody by UDP: where a packet is lost it is asked again.
@@ -67,7 +67,7 @@ describeWithPeers('the directory of an agent', (peer) => {
     folkmoot.signal('SIGTERM');
     expect(await folkmoot.exitCode()).toBe(1);
 
-    const again = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
+    const again = resources.add(await startGoAgent({ peer, name: 'moved', port, config }));
     await waitFor(() => again.log.includes('Restored 1 tag(s)'));
     await sees(again, { role: 'db' });
     await sees(friend, { role: 'db' });

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 import { Child } from '../support/processes/child.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
 import type { Peer } from '../support/machine/peers.ts';
 import { runGoSubcommand, runFolkmootSubcommand } from '../support/commands/run-subcommand.ts';
@@ -208,8 +208,8 @@ function isOnItsStream({ who, exitCode, stderr }: Said, args: readonly string[])
 
 describeWithPeers('serf and folkmoot, each at a Go agent and at a Folkmoot agent', (peer) => {
   it('print the same output and exit with the same code for every subcommand, on success and on error', async () => {
-    await using crew = new Crew();
-    const matrix = await SubcommandMatrix.start(crew, peer);
+    await using resources = new Resources();
+    const matrix = await SubcommandMatrix.start(resources, peer);
     const found: unknown[] = [];
     for (const batch of batches()) {
       const asked = batch.map(async ([args, compared]) => {
@@ -226,11 +226,11 @@ describeWithPeers('serf and folkmoot, each at a Go agent and at a Folkmoot agent
   });
 
   it('count a killed member as left, forget it, follow log and events, and end the agents', async () => {
-    await using crew = new Crew();
-    const matrix = await SubcommandMatrix.start(crew, peer);
+    await using resources = new Resources();
+    const matrix = await SubcommandMatrix.start(resources, peer);
     const sides: readonly Side[] = [matrix.go, matrix.folkmoot];
     const monitors = sides.flatMap(([{ rpcAddress }]) =>
-      startMonitors(peer, rpcAddress).map((monitor) => crew.add(monitor)),
+      startMonitors(peer, rpcAddress).map((monitor) => resources.add(monitor)),
     );
     const allSay = (what: RegExp): Promise<unknown> =>
       waitFor(() => monitors.every((monitor) => what.test(monitor.text())), {

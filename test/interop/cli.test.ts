@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 import { Child } from '../support/processes/child.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -35,11 +35,11 @@ function runFolkmoot(agent: GoAgent, args: readonly string[]): Promise<Outcome> 
 
 describeWithPeers('Folkmoot’s command line', (peer) => {
   it('says that a query is dispatched before anybody has answered', async () => {
-    await using crew = new Crew();
-    const agent = crew.add(await startGoAgent({ peer, name: 'a' }));
+    await using resources = new Resources();
+    const agent = resources.add(await startGoAgent({ peer, name: 'a' }));
     const args = [program, 'query', '-tag=role=none', '-timeout=60s', 'load'];
     const env = { FOLKMOOT_RPC_ADDR: agent.rpcAddress };
-    const child = crew.add(new Child({ command: process.execPath, args, env }));
+    const child = resources.add(new Child({ command: process.execPath, args, env }));
     await waitFor(() => child.text() === "Query 'load' dispatched", { describe: 'it says so' });
     expect(child.hasEnded).toBe(false);
     child.signal('SIGINT');
@@ -48,11 +48,11 @@ describeWithPeers('Folkmoot’s command line', (peer) => {
   });
 
   it('monitors the log and the events, until Ctrl-C or the end of the agent', async () => {
-    await using crew = new Crew();
-    const agent = crew.add(await startGoAgent({ peer, name: 'a' }));
+    await using resources = new Resources();
+    const agent = resources.add(await startGoAgent({ peer, name: 'a' }));
     const args = [program, 'monitor', '-log-level=debug'];
     const env = { FOLKMOOT_RPC_ADDR: agent.rpcAddress };
-    const start = (): Child => crew.add(new Child({ command: process.execPath, args, env }));
+    const start = (): Child => resources.add(new Child({ command: process.execPath, args, env }));
     const [stopped, orphaned] = [start(), start()];
     for (const monitor of [stopped, orphaned]) {
       await waitFor(() => /\[INFO\] agent/.test(monitor.text()), { describe: 'the log is shown' });

@@ -3,7 +3,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startHost } from '../support/nodes/folkmoot-host.ts';
@@ -77,12 +77,12 @@ describeWithPeers('three Go agents and three Folkmoot nodes', (peer) => {
     'all see all six: $profile, $ip, key of $keyBytes bytes, $joins',
     async (setting) => {
       const encrypt = setting.keyBytes === 0 ? undefined : newKey(setting.keyBytes);
-      await using crew = new Crew();
-      const host = crew.add(await startHost());
+      await using resources = new Resources();
+      const host = resources.add(await startHost());
       const agents: GoAgent[] = [];
       const folkmootNodes: HostedNode[] = [];
       for (const index of [1, 2, 3]) {
-        agents.push(crew.add(await startGo(peer, `go-${index}`, setting, encrypt)));
+        agents.push(resources.add(await startGo(peer, `go-${index}`, setting, encrypt)));
         const { profile, ip } = setting;
         const name = `moot-${index}`;
         const options = { name, ip, profile, tags: tagsOf(name), encryptKey: encrypt };

@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { chromium, expectSeen, openBrowser } from '../support/browser/browser.ts';
 import { Child } from '../support/processes/child.ts';
 import { ConsulServer } from '../support/servers/consul-server.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { serverProgram } from '../support/machine/peer-records.ts';
 import { freePort } from '../support/machine/ports.ts';
@@ -27,7 +27,7 @@ const consul = binaryOf('consul');
 const prometheus = binaryOf('prometheus-with-consul');
 const python = '/usr/lib/python3/dist-packages/consul/__init__.py';
 
-const crew = new Crew();
+const resources = new Resources();
 /** Where each agent answers, by its name here. */
 const addresses = new Map<string, string>();
 const addressOf = (agent: string): string => addresses.get(agent) ?? '';
@@ -35,14 +35,14 @@ const agents = ['Folkmoot', ...(consul === '' ? [] : ['Consul'])];
 
 beforeAll(async () => {
   const http = `127.0.0.1:${await freePort('127.0.0.1')}`;
-  crew.add(await startFolkmootAgent({ name: 'n1', flags: [`-http-addr=${http}`] }));
+  resources.add(await startFolkmootAgent({ name: 'n1', flags: [`-http-addr=${http}`] }));
   addresses.set('Folkmoot', http);
   if (consul === '') return;
-  const { port } = crew.add(await ConsulServer.start({ name: 'n1', open: true }));
+  const { port } = resources.add(await ConsulServer.start({ name: 'n1', open: true }));
   addresses.set('Consul', `127.0.0.1:${port}`);
 });
 
-afterAll(() => crew[Symbol.asyncDispose]());
+afterAll(() => resources[Symbol.asyncDispose]());
 
 async function register(agent: string, body: object): Promise<void> {
   const url = `http://${addressOf(agent)}/v1/agent/service/register`;

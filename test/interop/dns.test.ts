@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../support/processes/child.ts';
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { hasLoopbackRange } from '../support/machine/host.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { linesOf } from '../support/results/page-lines.ts';
@@ -29,26 +29,26 @@ const hostNames = ['db-1.example.test', 'db-2.example.test'];
 const shopWeights = [1, 10, 100, 512];
 let shops: { id: string; port: number; weight: number }[] = [];
 
-let crew = new Crew();
+let resources = new Resources();
 let home = '';
 const ports = { dns: 0, web: 0, entry: 0, resolver: 0 };
 
 async function setUp(startAgent: () => Promise<void>): Promise<void> {
-  crew = new Crew();
+  resources = new Resources();
   home = makeFolder();
   for (const name of Object.keys(ports) as (keyof typeof ports)[]) {
     ports[name] = await freePort('127.0.0.1');
   }
   for (const address of addresses) {
     const server = createServer((_, response) => response.end(address)).listen(ports.web, address);
-    crew.add({ [Symbol.asyncDispose]: async () => void server.close() });
+    resources.add({ [Symbol.asyncDispose]: async () => void server.close() });
   }
   shops = [];
   for (const weight of shopWeights) {
     const port = await freePort('127.0.0.1');
     const server = createServer((_, response) => response.end(`${weight}`));
     server.listen(port, '127.0.0.1');
-    crew.add({ [Symbol.asyncDispose]: async () => void server.close() });
+    resources.add({ [Symbol.asyncDispose]: async () => void server.close() });
     shops.push({ id: `shop-${weight}`, port, weight });
   }
   await startAgent();
@@ -58,7 +58,7 @@ async function startFolkmoot(): Promise<void> {
   const service = { service: 'web', port: ports.web };
   const databases = hostNames.map((address) => ({ service: 'db', id: address, address, port: 1 }));
   const other = { ...service, id: 'web-2', address: addresses[1], tags: ['v1'], weight: 3 };
-  crew.add(
+  resources.add(
     await startFolkmootAgent({
       name: 'n1',
       flags: [`-dns-addr=127.0.0.1:${ports.dns}`, '-dns-domain=folkmoot', '-dns-domain=consul'],
@@ -76,7 +76,7 @@ async function startFolkmoot(): Promise<void> {
 
 async function startConsul(): Promise<void> {
   const flags = [`-dns-port=${ports.dns}`, '-domain=folkmoot', '-alt-domain=consul'];
-  const consul = crew.add(await ConsulServer.start({ name: 'n1', open: true, flags }));
+  const consul = resources.add(await ConsulServer.start({ name: 'n1', open: true, flags }));
   const service = { Name: 'web', Port: ports.web };
   const other = {
     ...service,
@@ -121,7 +121,7 @@ async function start(name: string, text: string, args: readonly string[]): Promi
   const file = join(home, name);
   await writeFile(file, text);
   const command = findProgram(name) ?? name;
-  return crew.add(new Child({ command, args: args.map((arg) => arg.replace('FILE', file)) }));
+  return resources.add(new Child({ command, args: args.map((arg) => arg.replace('FILE', file)) }));
 }
 
 /** Resolves to the port at which it offers the service. */
@@ -179,7 +179,7 @@ function testClients({ startAgent, zoneOf }: (typeof agents)[number]): void {
   beforeAll(() => setUp(startAgent));
 
   afterAll(async () => {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
     await removeFolder(home);
   });
 
@@ -314,7 +314,7 @@ exec setpriv --reuid=nobody --regid=nogroup --clear-groups --inh-caps=+setpcap -
       await writeFile(join(folder, 'resolved.conf'), linesFor('ini') + others);
       await chmod(home, 0o755);
       const args = ['-m', 'sh', '-c', script, 'sh', folder, binary];
-      crew.add(new Child({ command: 'unshare', args }));
+      resources.add(new Child({ command: 'unshare', args }));
       const resolver = new Resolver({ timeout: 1_000, tries: 1 });
       resolver.setServers([`127.0.0.1:${port}`]);
       await waitFor(async () => (await resolver.resolveSrv('web.service.folkmoot')).length === 2);

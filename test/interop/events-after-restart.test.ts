@@ -12,7 +12,7 @@ import { allSeeStatus } from '../support/agents/view.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
 import { freePort } from '../support/machine/ports.ts';
 import { importFrom, lastRelease } from '../support/machine/releases.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const release = lastRelease();
@@ -25,10 +25,10 @@ async function start(create: typeof createNode, options: NodeOptions) {
 }
 
 describeWithPeers('a cluster with a Go agent and the last release', (peer) => {
-  async function startOthers(crew: Crew, seedKind: string) {
-    const go = crew.add(await startGoAgent({ peer, name: 'go' }));
+  async function startOthers(resources: Resources, seedKind: string) {
+    const go = resources.add(await startGoAgent({ peer, name: 'go' }));
     const released = await importFrom<{ createNode: typeof createNode }>(release.root, 'index.js');
-    const old = crew.add(await start(released.createNode, { name: 'old' }));
+    const old = resources.add(await start(released.createNode, { name: 'old' }));
     await old.node.join([go.address]);
     const isGo = seedKind === 'the Go agent';
     return {
@@ -44,8 +44,8 @@ describeWithPeers('a cluster with a Go agent and the last release', (peer) => {
   it.skipIf(!release.isReady).each(seedKinds)(
     'gives a new member the latest of 600 events last, if its seed is %s',
     async (seedKind) => {
-      await using crew = new Crew();
-      const { seed, emit, go, old } = await startOthers(crew, seedKind);
+      await using resources = new Resources();
+      const { seed, emit, go, old } = await startOthers(resources, seedKind);
       const names = Array.from({ length: 600 }, (_, at) => `v${at + 1}`);
       for (const name of names) await emit(name);
       // Otherwise gossip would bring the member some events, in any order.
@@ -56,7 +56,7 @@ describeWithPeers('a cluster with a Go agent and the last release', (peer) => {
           (await old.node.stats()).eventQueue === 0,
         { describe: 'the gossip has ended', deadlineMs: 90_000 },
       );
-      const { node, heard } = crew.add(await start(createNode, { name: 'new' }));
+      const { node, heard } = resources.add(await start(createNode, { name: 'new' }));
       await node.join([seed]);
       await waitFor(() => heard.length > 500);
       expect(heard).toEqual(names.slice(-heard.length));
@@ -66,14 +66,14 @@ describeWithPeers('a cluster with a Go agent and the last release', (peer) => {
   it.skipIf(!release.isReady).each(seedKinds)(
     'repeats no event after graceful restarts, and leaves a file that a Go agent reads, if the seed is %s',
     async (seedKind) => {
-      await using crew = new Crew();
-      const { go, old, seed, emit } = await startOthers(crew, seedKind);
-      const place = crew.add(await makePlace());
+      await using resources = new Resources();
+      const { go, old, seed, emit } = await startOthers(resources, seedKind);
+      const place = resources.add(await makePlace());
       const port = await freePort('127.0.0.1');
       const options = { name: 'n', bind: `127.0.0.1:${port}`, snapshot: place.path };
       for (const round of [1, 2, 3]) {
         await emit(`missed-${round}`);
-        const { node, heard } = crew.add(await start(createNode, options));
+        const { node, heard } = resources.add(await start(createNode, options));
         await node.join([seed]);
         await emit(`new-${round}`);
         await waitFor(() => heard.includes(`new-${round}`));
@@ -89,7 +89,7 @@ describeWithPeers('a cluster with a Go agent and the last release', (peer) => {
 
       await emit('for-go');
       const config = { snapshot_path: place.path };
-      const heir = crew.add(await startGoAgent({ peer, name: 'n', port, config }));
+      const heir = resources.add(await startGoAgent({ peer, name: 'n', port, config }));
       await waitFor(() => heir.log.includes('user-event: for-go'));
       expect(heir.log).not.toMatch(/user-event: (?:missed|new)|Unrecognized snapshot line/);
     },

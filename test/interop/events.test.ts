@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { at } from '../support/nodes/embedded.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import {
   expectAllHear,
   startGoHearer,
@@ -23,8 +23,8 @@ const everyMs = 66;
 
 describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
   it('hear two hundred events in a row from each side, each once, with their payloads', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
+    await using resources = new Resources();
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(resources, { peer });
     const [go1] = agents;
     const [folkmoot1] = folkmootNodes;
     const sent: string[] = [];
@@ -45,8 +45,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
   }); // TestSerf_eventsUser
 
   it('hear two hundred events in a row that may be coalesced, of a name each, each once', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
+    await using resources = new Resources();
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(resources, { peer });
     const [, go2] = agents;
     const [, folkmoot2] = folkmootNodes;
     const coalesce: boolean[] = [];
@@ -68,8 +68,8 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
   });
 
   it('the Go agents deliver only the latest of a burst of coalescable events with one name', async () => {
-    await using crew = new Crew();
-    const { folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
+    await using resources = new Resources();
+    const { folkmootNodes, hearers } = await startMixedCluster(resources, { peer });
     const agents = hearers.filter(({ name }) => name.startsWith('go'));
     const told: number[] = [];
     // Of events that came by a push/pull a Go agent does not know that it may coalesce them: a burst that
@@ -93,17 +93,17 @@ describeWithPeers('two Go agents and two Folkmoot nodes', (peer) => {
   }); // TestUserEventCoalesce_Basic
 
   it('replay earlier events to a late joiner, Go agent or Folkmoot, unless it ignores them', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes, hearers } = await startMixedCluster(crew, { peer });
+    await using resources = new Resources();
+    const { agents, folkmootNodes, hearers } = await startMixedCluster(resources, { peer });
     const sent = ['old 1', 'old 2', 'old 3', 'old 4'];
     for (const count of [1, 2]) await folkmootNodes[0].emit('old', `${count}`);
     for (const count of [3, 4]) {
       await agents[0].emit('old', `${count}`);
     }
     await expectAllHear(hearers, sent);
-    const lateGo = await startGoHearer(crew, 'go-late', { peer });
-    const late = await startFolkmootHearer(crew, 'moot-late', {});
-    const fresh = await startFolkmootHearer(crew, 'moot-fresh', {});
+    const lateGo = await startGoHearer(resources, 'go-late', { peer });
+    const late = await startFolkmootHearer(resources, 'moot-late', {});
+    const fresh = await startFolkmootHearer(resources, 'moot-fresh', {});
     await lateGo.agent.serf('join', '-replay', at(folkmootNodes[1]));
     await late.node.join([agents[1].address]);
     await fresh.node.join([agents[1].address], { ignoreOld: true });

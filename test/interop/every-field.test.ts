@@ -20,7 +20,7 @@ import { runMirror } from '../../src/backends/mirror/run-mirror.ts';
 import { serverSide } from '../../src/backends/mirror/server-side.ts';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { seedOr } from '../support/runner/seed.ts';
 import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
@@ -81,19 +81,19 @@ const isReady = etcdPeer?.status === 'ready' && consulPeer?.status === 'ready' &
 it.skipIf(!isReady)(
   'each field of an instance survives every backend, mirror and port',
   async () => {
-    await using crew = new Crew();
-    const node = crew.add(await createNode({ name: 'a', bind: listen, logger: false }));
+    await using resources = new Resources();
+    const node = resources.add(await createNode({ name: 'a', bind: listen, logger: false }));
     const gossip = await createRegistry(node);
     const address = formatAddress((await serveRpc(node, { listen })).address);
     const url = `http://${formatAddress((await serveConsulHttp(node, { listen })).address)}`;
     const resolver = new Resolver();
     resolver.setServers([formatAddress((await serveDns(node, { listen })).address)]);
     const worlds: Record<string, ServerWorld> = {
-      etcd: crew.add(await etcdWorld(await EtcdServer.start())),
-      Consul: crew.add(await consulWorld(await ConsulServer.start())),
-      ZooKeeper: crew.add(await zooKeeperWorld(await ZooKeeperServer.start())),
+      etcd: resources.add(await etcdWorld(await EtcdServer.start())),
+      Consul: resources.add(await consulWorld(await ConsulServer.start())),
+      ZooKeeper: resources.add(await zooKeeperWorld(await ZooKeeperServer.start())),
     };
-    await using users = new Crew();
+    await using users = new Resources();
     const owners: Registry[] = [];
     const ways: [
       name: string,

@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
@@ -14,8 +14,8 @@ import { waitFor } from '../support/results/wait-for.ts';
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('a Go agent that is killed has failed for all, and is alive again for all once restarted', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await go2.kill();
     await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'failed');
     await folkmoot1.hears('member-failed go-2');
@@ -33,13 +33,16 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a Folkmoot node that is killed has failed for all, and is alive again for all once restarted', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(
+      resources,
+      peer,
+    );
     await folkmoot2.host.kill();
     await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
     await folkmoot1.hears('member-failed moot-2');
 
-    const again = crew.add(await startHostedNode(folkmoot2Options));
+    const again = resources.add(await startHostedNode(folkmoot2Options));
     await again.join(go1.address);
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]));
     await expectNoConflict([go1, go2], [folkmoot1, again]);
@@ -51,11 +54,14 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a Folkmoot node that comes back without joining is found by the Go agents', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2, folkmoot2Options } = await startCluster(
+      resources,
+      peer,
+    );
     await folkmoot2.host.kill();
     await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
-    const again = crew.add(await startHostedNode(folkmoot2Options));
+    const again = resources.add(await startHostedNode(folkmoot2Options));
     await allSee([go1, go2, folkmoot1, again], aliveView([go1, go2, folkmoot1, again]), 60_000);
     await expectNoConflict([go1, go2], [folkmoot1, again]);
   });
@@ -63,8 +69,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   it.each(['go-2', 'moot-2'])(
     '%s, stopped until it is suspected, refutes and never fails',
     async (name) => {
-      await using crew = new Crew();
-      const cluster = await startCluster(crew, peer);
+      await using resources = new Resources();
+      const cluster = await startCluster(resources, peer);
       const { go1, go2, folkmoot1, folkmoot2 } = cluster;
       const paused = name === 'go-2' ? go2 : folkmoot2.host;
       paused.signal('SIGSTOP');
@@ -96,15 +102,15 @@ interface Cluster {
   readonly folkmoot2Options: HostedNodeOptions;
 }
 
-async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
+async function startCluster(resources: Resources, peer: Peer): Promise<Cluster> {
   // Go agents look for failed members themselves, every so often: here often.
   const config = { reconnect_interval: '2s' };
-  const go1 = crew.add(await startGoAgent({ peer, config, name: 'go-1' }));
-  const go2 = crew.add(
+  const go1 = resources.add(await startGoAgent({ peer, config, name: 'go-1' }));
+  const go2 = resources.add(
     await startGoAgent({ peer, config, name: 'go-2', tags: { role: 'b' }, join: [go1.address] }),
   );
-  const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
-  const folkmoot2 = crew.add(await startHostedNode({ name: 'moot-2', tags: { role: 'd' } }));
+  const folkmoot1 = resources.add(await startHostedNode({ name: 'moot-1' }));
+  const folkmoot2 = resources.add(await startHostedNode({ name: 'moot-2', tags: { role: 'd' } }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));

@@ -5,7 +5,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { JunkSender } from '../support/faults/junk-sender.ts';
 import { createNetwork } from '../support/machine/namespaces.ts';
@@ -28,10 +28,10 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   ])(
     'with $what can neither join nor be joined, reports that, and keeps running',
     async ({ go, folkmoot }) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const encrypt = go === undefined ? {} : { encrypt: go };
-      const agent = crew.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
-      const node = crew.add(await startHostedNode({ name: 'moot', encryptKey: folkmoot }));
+      const agent = resources.add(await startGoAgent({ peer, name: 'go', ...encrypt }));
+      const node = resources.add(await startHostedNode({ name: 'moot', encryptKey: folkmoot }));
       const error = await errorOf(node.join(agent.address));
       expect(error).toMatchObject({ code: 'ERR_JOIN' });
       expect(error.message).toContain(agent.address);
@@ -42,11 +42,11 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   );
 
   it('under the name of a Go agent does not join, and the agent stays', async () => {
-    await using crew = new Crew();
-    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
+    await using resources = new Resources();
+    const go1 = resources.add(await startGoAgent({ peer, name: 'go-1' }));
+    const go2 = resources.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
     await allSee([go1, go2], aliveView([go1, go2]));
-    const second = crew.add(await startHostedNode({ name: 'go-2' }));
+    const second = resources.add(await startHostedNode({ name: 'go-2' }));
     const error = await errorOf(second.join(go1.address));
     expect(error.code).toBe('ERR_JOIN');
     expect(error.message).toMatch(/name go-2 .*Give this node another name/);
@@ -55,13 +55,13 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   });
 
   it('under the name of a Go agent, joined by others, loses the vote and shuts down', async () => {
-    await using crew = new Crew();
-    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
-    const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
+    await using resources = new Resources();
+    const go1 = resources.add(await startGoAgent({ peer, name: 'go-1' }));
+    const go2 = resources.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
+    const folkmoot1 = resources.add(await startHostedNode({ name: 'moot-1' }));
     await folkmoot1.join(go1.address);
     await allSee([go1, go2, folkmoot1], aliveView([go1, go2, folkmoot1]));
-    const second = crew.add(await startHostedNode({ name: 'go-2' }));
+    const second = resources.add(await startHostedNode({ name: 'go-2' }));
     await go1.join(second.address);
     expect(await second.closed()).toMatchObject({
       kind: 'failed',
@@ -72,14 +72,14 @@ describeWithPeers('a Folkmoot node that does not fit in', (peer) => {
   });
 
   it('keeps its name against a Go agent that comes later', async () => {
-    await using crew = new Crew();
-    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const folkmoot1 = crew.add(await startHostedNode({ name: 'moot-1' }));
-    const folkmoot2 = crew.add(await startHostedNode({ name: 'moot-2' }));
+    await using resources = new Resources();
+    const go1 = resources.add(await startGoAgent({ peer, name: 'go-1' }));
+    const folkmoot1 = resources.add(await startHostedNode({ name: 'moot-1' }));
+    const folkmoot2 = resources.add(await startHostedNode({ name: 'moot-2' }));
     await folkmoot1.join(go1.address);
     await folkmoot2.join(go1.address);
     await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
-    const second = crew.add(await startGoAgent({ peer, name: 'moot-2' }));
+    const second = resources.add(await startGoAgent({ peer, name: 'moot-2' }));
     await second.join(go1.address);
     await waitFor(() => second.hasEnded, { describe: 'the second moot-2 gives up' });
     await allSee([go1, folkmoot1, folkmoot2], aliveView([go1, folkmoot1, folkmoot2]));
@@ -93,8 +93,8 @@ describe('a Folkmoot node', { concurrent: true }, () => {
     { first: 'blue', second: '' },
     { first: '', second: 'green' },
   ])('labelled $second does not join one labelled $first', async ({ first, second }) => {
-    await using crew = new Crew();
-    const host = crew.add(await startHost());
+    await using resources = new Resources();
+    const host = resources.add(await startHost());
     const node = await host.createNode({ name: 'first', label: first });
     const other = await host.createNode({ name: 'second', label: second });
     const error = await errorOf(other.join(node.address));
@@ -148,21 +148,21 @@ describeWithPeers(
       `$packets packets and $streams streams to an $what node only raise counters (seed ${seed})`,
       async ({ encryptKey, packets, streams }) => {
         await using network = await createNetwork(1);
-        await using crew = new Crew();
+        await using resources = new Resources();
         const [host] = network.hosts;
         if (host === undefined) throw new Error('one host');
         const { ip } = host;
-        const target = crew.add(
+        const target = resources.add(
           await startHostedNode({ ip, port: 7_946, name: 'target', encryptKey }, host),
         );
-        const witness = crew.add(
+        const witness = resources.add(
           await startHostedNode({ ip, port: 7_947, name: 'witness', encryptKey }, host),
         );
         await witness.join(target.address);
         await allSee([target, witness], aliveView([target, witness]));
 
         const withKey = encryptKey === undefined ? {} : { key: encryptKey };
-        const sender = crew.add(new JunkSender(target, { ...host, ...withKey, seed }));
+        const sender = resources.add(new JunkSender(target, { ...host, ...withKey, seed }));
         await sender.sendPackets(packets);
         await sender.sendStreams(streams);
 
@@ -172,7 +172,7 @@ describeWithPeers(
         expect(target.host.output).toBe('');
         // It still does its work, and nothing that it took in ends a Go agent that joins it.
         const encrypt = encryptKey === undefined ? {} : { encrypt: encryptKey };
-        const go = crew.add(
+        const go = resources.add(
           await startGoAgent({ ...host, ...encrypt, peer, port: 7_948, name: 'go' }),
         );
         await go.join(target.address);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { loadKeyringFile, saveKeyringFile } from '../../src/workers/storage/keyring-file.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
 import { temporaryFolder } from '../support/machine/temporary-folder.ts';
@@ -16,13 +16,15 @@ const third = new Uint8Array(16).fill(3);
 describeWithPeers('a keyring file', (peer) => {
   it('of Folkmoot starts a Go agent, and Folkmoot reads it after the agent has rewritten it', async () => {
     using folder = temporaryFolder();
-    await using crew = new Crew();
+    await using resources = new Resources();
     const path = join(folder.path, 'keyring.json');
     await saveKeyringFile(path, [first, second]);
     const config = { keyring_file: path };
-    const one = crew.add(await startGoAgent({ peer, name: 'go-1', config }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go-1', config }));
     const encrypt = base64(first);
-    const two = crew.add(await startGoAgent({ peer, name: 'go-2', encrypt, join: [one.address] }));
+    const two = resources.add(
+      await startGoAgent({ peer, name: 'go-2', encrypt, join: [one.address] }),
+    );
     await allSee([one, two], aliveView([one, two]));
     await two.leave();
     await one.serf('keys', `-install=${base64(third)}`);

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { FolkmootError } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { expectAllHear, startMixedCluster } from '../support/agents/mixed-cluster.ts';
 import type { MixedCluster } from '../support/agents/mixed-cluster.ts';
@@ -48,9 +48,9 @@ describeWithPeers('an encrypted cluster of two Go agents and two Folkmoot nodes'
   it.each(['a Go agent', 'a Folkmoot node'] as const)(
     'changes its key at the request of %s, and loses no event and no member',
     async (who) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const [oldKey, newKey] = [newKeyText(), newKeyText()];
-      const cluster = await startMixedCluster(crew, { peer, encrypt: oldKey });
+      const cluster = await startMixedCluster(resources, { peer, encrypt: oldKey });
       const { agents, folkmootNodes, hearers } = cluster;
       const rotation = who === 'a Go agent' ? byGo(agents[0]) : byFolkmoot(folkmootNodes[0]);
       const traffic = startEvents(cluster);
@@ -85,9 +85,9 @@ describeWithPeers('an encrypted cluster of two Go agents and two Folkmoot nodes'
   );
 
   it('reports to both sides which members failed, and why', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const key = newKeyText();
-    const { agents, folkmootNodes } = await startMixedCluster(crew, { peer, encrypt: key });
+    const { agents, folkmootNodes } = await startMixedCluster(resources, { peer, encrypt: key });
     await untilDone(async () => {
       const error: unknown = await folkmootNodes[0].keys
         .remove(key)

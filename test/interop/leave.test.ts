@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
@@ -13,8 +13,8 @@ import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('a member that leaves has left for all, on both sides', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await go2.leave();
     await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'left');
     await folkmoot1.hears('member-leave go-2');
@@ -29,8 +29,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a member that left and starts again is alive for all', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await go2.leave();
     await folkmoot2.leave();
     await folkmoot2.host.kill();
@@ -38,7 +38,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await allSeeStatus([go1, folkmoot1], 'moot-2', 'left');
     await go2.start();
     await go2.join(folkmoot1.address);
-    const again = crew.add(
+    const again = resources.add(
       await startHostedNode({ name: 'moot-2', port: folkmoot2.port, tags: folkmoot2.tags }),
     );
     await again.join(go1.address);
@@ -46,8 +46,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a failed Go agent that Folkmoot forces out has left for all', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await go2.kill();
     await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'failed');
     await folkmoot1.forceLeave('go-2');
@@ -56,8 +56,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a failed Folkmoot node that a Go agent forces out has left for all', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await folkmoot2.host.kill();
     await allSeeStatus([go1, go2, folkmoot1], 'moot-2', 'failed');
     await go1.forceLeave('moot-2');
@@ -66,8 +66,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a pruned member is gone for all, whichever side pruned it', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await go2.kill();
     await allSeeStatus([go1, folkmoot1, folkmoot2], 'go-2', 'failed');
     await folkmoot1.forceLeave('go-2', { prune: true });
@@ -81,8 +81,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('a live member that is forced out stays, on either side', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     await folkmoot1.forceLeave('go-2');
     await go1.forceLeave('moot-2');
     await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));
@@ -90,8 +90,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
   });
 
   it('new, changed and removed tags arrive on both sides', async () => {
-    await using crew = new Crew();
-    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, folkmoot1, folkmoot2 } = await startCluster(resources, peer);
     const everybody = [go1, go2, folkmoot1, folkmoot2];
     await folkmoot1.setTags({ role: 'changed', zone: 'nördlich', empty: '' });
     await allSee(everybody, aliveView(everybody));
@@ -117,13 +117,17 @@ interface Cluster {
 // is never told again: by any of Serf's own agents neither. The lan profile sends it to all four.
 const profile = 'lan';
 
-async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
-  const go1 = crew.add(await startGoAgent({ peer, profile, name: 'go-1', tags: { role: 'a' } }));
-  const go2 = crew.add(await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }));
-  const folkmoot1 = crew.add(
+async function startCluster(resources: Resources, peer: Peer): Promise<Cluster> {
+  const go1 = resources.add(
+    await startGoAgent({ peer, profile, name: 'go-1', tags: { role: 'a' } }),
+  );
+  const go2 = resources.add(
+    await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }),
+  );
+  const folkmoot1 = resources.add(
     await startHostedNode({ profile, name: 'moot-1', tags: { role: 'c' } }),
   );
-  const folkmoot2 = crew.add(await startHostedNode({ profile, name: 'moot-2' }));
+  const folkmoot2 = resources.add(await startHostedNode({ profile, name: 'moot-2' }));
   await folkmoot1.join(go1.address);
   await folkmoot2.join(folkmoot1.address);
   await allSee([go1, go2, folkmoot1, folkmoot2], aliveView([go1, go2, folkmoot1, folkmoot2]));

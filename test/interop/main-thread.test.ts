@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
@@ -19,10 +19,10 @@ describeWithPeers('a Folkmoot node among Go agents', threadTests, ['debian']);
 
 function threadTests(peer: Peer): void {
   it('is suspected by nobody while its main thread is blocked three times, and misses nothing', async () => {
-    await using crew = new Crew();
-    const { go1, go2, watcher, subject } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { go1, go2, watcher, subject } = await startCluster(resources, peer);
     const go3 = await startGoAgent({ peer, profile: 'lan', name: 'go-3', join: [go1.address] });
-    crew.add(go3);
+    resources.add(go3);
     const everybody = [go1, go2, go3, watcher, subject];
     await allSee(everybody, aliveView(everybody));
 
@@ -58,8 +58,8 @@ function threadTests(peer: Peer): void {
   it.each(['exit', 'throw'] as const)(
     'is seen failed by nobody when its worker dies by %s from inside, and goes on under its name',
     async (how) => {
-      await using crew = new Crew();
-      const { go1, go2, watcher, subject } = await startCluster(crew, peer);
+      await using resources = new Resources();
+      const { go1, go2, watcher, subject } = await startCluster(resources, peer);
       const everybody = [go1, go2, watcher, subject];
       const before = (await subject.member('subject'))?.incarnation ?? 0;
       await subject.host.killWorkers(how);
@@ -98,16 +98,18 @@ interface Cluster {
   readonly subject: HostedNode;
 }
 
-async function startCluster(crew: Crew, peer: Peer): Promise<Cluster> {
+async function startCluster(resources: Resources, peer: Peer): Promise<Cluster> {
   const profile = 'lan';
-  const go1 = crew.add(await startGoAgent({ peer, profile, name: 'go-1' }));
-  const watcher = crew.add(await startHostedNode({ profile, name: 'watcher' }));
-  const subject = crew.add(await startHostedNode({ profile, name: 'subject' }));
+  const go1 = resources.add(await startGoAgent({ peer, profile, name: 'go-1' }));
+  const watcher = resources.add(await startHostedNode({ profile, name: 'watcher' }));
+  const subject = resources.add(await startHostedNode({ profile, name: 'subject' }));
   await watcher.join(go1.address);
   await subject.join(go1.address);
   await allSee([go1, watcher, subject], aliveView([go1, watcher, subject]));
   // The last to come, so that both Folkmoot nodes see the whole story of it.
-  const go2 = crew.add(await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }));
+  const go2 = resources.add(
+    await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }),
+  );
   await allSee([go1, go2, watcher, subject], aliveView([go1, go2, watcher, subject]));
   return { go1, go2, watcher, subject };
 }

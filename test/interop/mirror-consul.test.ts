@@ -17,7 +17,7 @@ import {
   ConsulServer,
   consulToken as token,
 } from '../support/servers/consul-server.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { resolved } from '../support/contracts/registry-contract.ts';
@@ -163,10 +163,10 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
    * Resolves to the least number while one of them lived.
    */
   async function killMirrors(line: string, copies: () => Promise<number>): Promise<number> {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const env = { FOLKMOOT_RPC_ADDR: agent.rpcAddress, CONSUL_HTTP_TOKEN: token };
     const args = [script, ...line.split(' '), '-ttl=4s'];
-    const start = (): Child => crew.add(new Child({ command: process.execPath, args, env }));
+    const start = (): Child => resources.add(new Child({ command: process.execPath, args, env }));
     const first = start();
     await waitFor(async () => first.text().includes('Copies: 1') && (await copies()) === 1);
     const second = start();
@@ -193,8 +193,8 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     const agree = async (): Promise<void> => {
       expect(await begin(`${compare} -settle=3s`).end()).toMatchObject({ exitCode: 0, err: '' });
     };
-    await using crew = new Crew();
-    const node = crew.add(await embed('moving'));
+    await using resources = new Resources();
+    const node = resources.add(await embed('moving'));
     const onGossip = await createRegistry(node);
     await node.join([agent.address]);
     const worlds = direction.isToGossip ? [program, onGossip] : [onGossip, program];

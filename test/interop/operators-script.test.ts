@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 import manifest from '../../package.json' with { type: 'json' };
 import { Child } from '../support/processes/child.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
 import { freePort } from '../support/machine/ports.ts';
 import { temporaryFolder } from '../support/machine/temporary-folder.ts';
@@ -42,8 +42,8 @@ echo "the agent ended with $?"
 `;
 
 /** What the script says when `serf` is this program. */
-async function say(crew: Crew, command: string): Promise<readonly string[]> {
-  const folder = crew.add(temporaryFolder()).path;
+async function say(resources: Resources, command: string): Promise<readonly string[]> {
+  const folder = resources.add(temporaryFolder()).path;
   await mkdir(join(folder, 'bin'));
   const serf = `#!/bin/sh\nexec ${command} "$@"\n`;
   await writeFile(join(folder, 'bin', 'serf'), serf, { mode: 0o755 });
@@ -54,16 +54,19 @@ async function say(crew: Crew, command: string): Promise<readonly string[]> {
     SERF_RPC_ADDR: `127.0.0.1:${await freePort('127.0.0.1')}`,
   };
   const args = ['-c', `cd '${folder}' && exec sh ./script.sh`];
-  const child = crew.add(new Child({ command: 'sh', args, env }));
+  const child = resources.add(new Child({ command: 'sh', args, env }));
   await child.ended;
   return child.lines;
 }
 
 describeWithPeers('a script for serf', (peer) => {
   it('prints the same when it calls folkmoot instead', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const folkmoot = `'${process.execPath}' '${program}'`;
-    const [theirs, fromFolkmoot] = await Promise.all([say(crew, peer.binary), say(crew, folkmoot)]);
+    const [theirs, fromFolkmoot] = await Promise.all([
+      say(resources, peer.binary),
+      say(resources, folkmoot),
+    ]);
     // Each was run, and not the one that is installed.
     expect(fromFolkmoot[0]).toBe(version);
     expect(theirs[0]).not.toBe(version);

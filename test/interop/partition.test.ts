@@ -2,7 +2,7 @@
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import { createNetwork } from '../support/machine/namespaces.ts';
 import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
@@ -22,16 +22,20 @@ describeWithPeers('two Go agents and two Folkmoot nodes in network namespaces', 
     { who: 'Folkmoot nodes', go: never.go, folkmoot: often.folkmoot },
   ])('become one again after a long partition when $who reconnect', async ({ go, folkmoot }) => {
     await using network = await createNetwork(4);
-    await using crew = new Crew();
+    await using resources = new Resources();
     const [h0, h1, h2, h3] = network.hosts;
     if (!h0 || !h1 || !h2 || !h3) throw new Error('four hosts');
     const [go1, go2] = [
-      crew.add(await startGoAgent({ ...h0, peer, port, name: 'go-1', config: go })),
-      crew.add(await startGoAgent({ ...h1, peer, port, name: 'go-2', config: go })),
+      resources.add(await startGoAgent({ ...h0, peer, port, name: 'go-1', config: go })),
+      resources.add(await startGoAgent({ ...h1, peer, port, name: 'go-2', config: go })),
     ];
     const [folkmoot1, folkmoot2] = [
-      crew.add(await startHostedNode({ ip: h2.ip, port, name: 'moot-1', limits: folkmoot }, h2)),
-      crew.add(await startHostedNode({ ip: h3.ip, port, name: 'moot-2', limits: folkmoot }, h3)),
+      resources.add(
+        await startHostedNode({ ip: h2.ip, port, name: 'moot-1', limits: folkmoot }, h2),
+      ),
+      resources.add(
+        await startHostedNode({ ip: h3.ip, port, name: 'moot-2', limits: folkmoot }, h3),
+      ),
     ];
     const everybody = [go1, go2, folkmoot1, folkmoot2];
     for (const member of [go2, folkmoot1, folkmoot2]) await member.join(go1.address);

@@ -2,7 +2,7 @@
 
 import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';
 import { startHostedNode } from '../support/nodes/folkmoot-host.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -14,14 +14,14 @@ const profile = { ...profiles.lan, suspicionMult: 60 };
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('Go agents hear that a killed Folkmoot node has failed before any suspicion could have ended', async () => {
-    await using crew = new Crew();
-    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'wan' }));
-    const go2 = crew.add(
+    await using resources = new Resources();
+    const go1 = resources.add(await startGoAgent({ peer, name: 'go-1', profile: 'wan' }));
+    const go2 = resources.add(
       await startGoAgent({ peer, name: 'go-2', profile: 'wan', join: [go1.address] }),
     );
     const folkmootNodes = await Promise.all(
       ['moot-1', 'moot-2', 'moot-3'].map(async (name) =>
-        crew.add(await startHostedNode({ name, profile })),
+        resources.add(await startHostedNode({ name, profile })),
       ),
     );
     for (const folkmoot of folkmootNodes) await folkmoot.join(go1.address);

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../support/processes/child.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { linesOf } from '../support/results/page-lines.ts';
 import { serverProgram } from '../support/machine/peer-records.ts';
@@ -19,7 +19,7 @@ const binary = 'binary' in program ? program.binary : '';
 const reason = 'reason' in program ? program.reason : '';
 const name = 'say "a\\b"';
 
-const crew = new Crew();
+const resources = new Resources();
 let home = '';
 let web = 0;
 let agent = '';
@@ -47,11 +47,11 @@ describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
     const server = createServer((_, response) => response.end('orders_total 3\n'));
     web = await freePort('127.0.0.1');
     server.listen(web, '127.0.0.1');
-    crew.add({ [Symbol.asyncDispose]: async () => void server.close() });
+    resources.add({ [Symbol.asyncDispose]: async () => void server.close() });
     agent = `127.0.0.1:${await freePort('127.0.0.1')}`;
     prometheus = `127.0.0.1:${await freePort('127.0.0.1')}`;
     const services = [{ service: 'web', port: web, tags: ['v1', 'say "hello"\n'] }];
-    crew.add(
+    resources.add(
       await startFolkmootAgent({ name, flags: [`-http-addr=${agent}`], config: { services } }),
     );
     const here = { '127.0.0.1:8500': agent };
@@ -64,12 +64,12 @@ describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
     const file = join(home, 'prometheus.yml');
     await writeFile(file, `${global}scrape_configs:\n${scraped}${often}`);
     const flags = [`--storage.tsdb.path=${home}/data`, `--web.listen-address=${prometheus}`];
-    crew.add(new Child({ command: binary, args: [`--config.file=${file}`, ...flags] }));
+    resources.add(new Child({ command: binary, args: [`--config.file=${file}`, ...flags] }));
     await waitFor(async () => (await fetch(`http://${prometheus}/-/ready`)).ok);
   });
 
   afterAll(async () => {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
     await removeFolder(home);
   });
 

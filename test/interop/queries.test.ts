@@ -4,7 +4,7 @@
 import { defineQuery } from 'folkmoot';
 import type { FolkmootNode, RunningQuery } from 'folkmoot';
 import { expect, it } from 'vitest';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { startMixedCluster } from '../support/agents/mixed-cluster.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -38,9 +38,9 @@ async function gather(query: RunningQuery<string>): Promise<Readonly<Record<stri
 }
 
 /** All four answer `shout`: Folkmoot nodes by a handler, the first Go agent by a script. */
-async function startAnswering(crew: Crew, peer: Peer) {
+async function startAnswering(resources: Resources, peer: Peer) {
   const handlers = ["query:shout=tr '[:lower:]' '[:upper:]'"];
-  const cluster = await startMixedCluster(crew, { peer, handlers });
+  const cluster = await startMixedCluster(resources, { peer, handlers });
   const answer = (node: FolkmootNode): void => {
     node.answer(shout, (words, { from }) => `${words.toUpperCase()}, ${from}`);
   };
@@ -52,8 +52,8 @@ const everybody = ['go-1', 'go-2', 'moot-1', 'moot-2'];
 
 describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) => {
   it('of a Go agent are acknowledged and answered by Folkmoot, according to their filters', async () => {
-    await using crew = new Crew();
-    const { agents } = await startAnswering(crew, peer);
+    await using resources = new Resources();
+    const { agents } = await startAnswering(resources, peer);
     const [go1, go2] = agents;
     expect(
       await Promise.all([
@@ -74,8 +74,8 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
   });
 
   it('of a Go agent are answered through relays, and count once', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes } = await startAnswering(crew, peer);
+    await using resources = new Resources();
+    const { agents, folkmootNodes } = await startAnswering(resources, peer);
     expect(await ask(agents[0], '-relay-factor=3', 'shout', 'hey')).toEqual({
       Acks: everybody,
       Responses: { 'go-1': 'HEY\n', 'moot-1': 'HEY, go-1', 'moot-2': 'HEY, go-1' },
@@ -85,8 +85,8 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
   });
 
   it('of Folkmoot are acknowledged and answered by Go agents, according to their filters', async () => {
-    await using crew = new Crew();
-    const { folkmootNodes } = await startAnswering(crew, peer);
+    await using resources = new Resources();
+    const { folkmootNodes } = await startAnswering(resources, peer);
     const [folkmoot1, folkmoot2] = folkmootNodes;
     const all = folkmoot1.query(shout, 'hey', { requestAck: true, timeoutMs: 5_000 });
     expect(await gather(all)).toEqual({
@@ -105,8 +105,8 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
   });
 
   it('of Folkmoot are answered through relays, Go agents among them, and count once', async () => {
-    await using crew = new Crew();
-    const { folkmootNodes } = await startAnswering(crew, peer);
+    await using resources = new Resources();
+    const { folkmootNodes } = await startAnswering(resources, peer);
     const options = { relayFactor: 3, requestAck: true, timeoutMs: 5_000 };
     const query = folkmootNodes[0].query(shout, 'hey', options);
     expect(Object.keys(await gather(query)).toSorted()).toEqual(['go-1', 'moot-1', 'moot-2']);
@@ -117,8 +117,8 @@ describeWithPeers('queries among two Go agents and two Folkmoot nodes', (peer) =
   });
 
   it('show a Go agent that Folkmoot nodes are reachable, and the reverse', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes } = await startMixedCluster(crew, { peer });
+    await using resources = new Resources();
+    const { agents, folkmootNodes } = await startMixedCluster(resources, { peer });
     const said = await agents[0].serf('reachability', '-verbose');
     for (const name of everybody) expect(said).toContain(`Ack from '${name}'`);
     expect(said).toContain('Successfully contacted all live nodes');

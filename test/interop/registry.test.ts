@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '../../src/utils/random.ts';
 import type { CheckStatus } from '../../src/model/services/service.ts';
 import { codec } from '../../src/wire/codec.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { complaintsIn, startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -32,10 +32,10 @@ const statuses: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
 describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   it('agree on every owner through hundreds of changes, of which the Go agents notice nothing', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     // With keys as well: the side channel is under them like everything else.
     const encrypt = peer.id === 'newer' ? randomBytes(32).toString('base64') : undefined;
-    const { agents, folkmootNodes } = await startCluster(crew, peer, encrypt);
+    const { agents, folkmootNodes } = await startCluster(resources, peer, encrypt);
     await waitFor(async () => (await queuesOf(agents)).every((length) => length === 0), {
       describe: 'the queues of the Go agents are empty before anything begins',
       deadlineMs: 60_000,
@@ -73,8 +73,8 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   });
 
   it('drop the services of a killed owner, and never bring them back', async () => {
-    await using crew = new Crew();
-    const { agents, folkmootNodes } = await startCluster(crew, peer);
+    await using resources = new Resources();
+    const { agents, folkmootNodes } = await startCluster(resources, peer);
     const [first, second, victim] = folkmootNodes;
     for (const folkmoot of folkmootNodes) {
       await folkmoot.open();
@@ -97,7 +97,9 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
 
     // It comes back as a new life, with no memory and one service less.
     const { name, port } = victim;
-    const returned = crew.add(await startRegistryMember({ name, port, tags: { role: 'moot' } }));
+    const returned = resources.add(
+      await startRegistryMember({ name, port, tags: { role: 'moot' } }),
+    );
     await returned.join(agents[0].address);
     await returned.open();
     await returned.register({ service: 'api', port: 8081 });
@@ -122,9 +124,9 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   });
 
   it('cause no member-update if the registry is opened before the join', async () => {
-    await using crew = new Crew();
-    const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
-    const folkmoot = crew.add(
+    await using resources = new Resources();
+    const agent = resources.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
+    const folkmoot = resources.add(
       await startRegistryMember({ name: 'moot-1', tags: { role: 'moot' } }),
     );
     await folkmoot.open();
@@ -141,8 +143,8 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   });
 
   it('would reveal a stray catalogue message, because a Go agent logs it', async () => {
-    await using crew = new Crew();
-    const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
+    await using resources = new Resources();
+    const agent = resources.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
     const message = { kind: 'catalogue-pull', isComplete: true, heads: [] } as const;
     const payload = codec.encodeSerf(message);
     await sendPacket(agent.port, codec.encode({ kind: 'user', payload }));
@@ -175,14 +177,16 @@ interface Cluster {
 }
 
 /** All see all; no registry is open yet. */
-async function startCluster(crew: Crew, peer: Peer, encrypt?: string): Promise<Cluster> {
+async function startCluster(resources: Resources, peer: Peer, encrypt?: string): Promise<Cluster> {
   const key = encrypt === undefined ? {} : { encrypt };
   const startGo = async (name: string, join: readonly string[]): Promise<GoAgent> =>
-    crew.add(
+    resources.add(
       await startGoAgent({ peer, name, profile: 'lan', tags: { role: 'go' }, join, ...key }),
     );
   const startFolkmoot = async (name: string, join: string): Promise<RegistryMember> => {
-    const folkmoot = crew.add(await startRegistryMember({ name, tags: { role: 'moot' }, ...key }));
+    const folkmoot = resources.add(
+      await startRegistryMember({ name, tags: { role: 'moot' }, ...key }),
+    );
     await folkmoot.join(join);
     return folkmoot;
   };

@@ -16,7 +16,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 import { certificates } from '../support/tls/certificates.ts';
 import { Child } from '../support/processes/child.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { SteadyRequests } from '../support/load/steady-requests.ts';
 import { folderUntil } from '../support/machine/temporary-folder.ts';
@@ -34,8 +34,8 @@ cpSync(join(root, 'examples', 'replicated-log'), join(folder, 'replicated-log'),
 describe.concurrent('the replicated log', () => {
   it('loses no request and no record while all its servers are replaced', async () => {
     const node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
-    await using crew = new Crew();
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    await using resources = new Resources();
+    resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
     const env = { SEEDS: `127.0.0.1:1;${formatAddress(node.address)}`, BIND: '127.0.0.1:0' };
     await expectReplaced(await createRegistry(node), 'gossip.mjs', source, env);
   });
@@ -48,9 +48,9 @@ describe.concurrent('the replicated log', () => {
   it.each(Object.entries(breakdowns))(
     'confirms no write while its only peer %s',
     async (how, breakDown) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const node = await createNode({ name: 'peer', bind: '127.0.0.1:0', label: 'log' });
-      crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+      resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
       const peer = { isBroken: true, refused: 0 };
       const server = createServer((request, response) => {
         void json(request).then((message) => {
@@ -62,11 +62,11 @@ describe.concurrent('the replicated log', () => {
       });
       const registry = await createRegistry(node);
       await registry.serve('log', server.listen(0, '127.0.0.1'), { healthPath: false });
-      crew.add(server);
+      resources.add(server);
       const file = join(folder, `${how}.mjs`);
       writeFileSync(file, source);
       const env = { NAME: 'a', SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0', PORT: '0' };
-      const child = crew.add(new Child({ command: process.execPath, args: [file], env }));
+      const child = resources.add(new Child({ command: process.execPath, args: [file], env }));
       await waitFor(() => child.lines.includes('following peer'));
       const { port } = await waitFor(() => registry.resolve('log').find((one) => one.node === 'a'));
 
@@ -79,15 +79,15 @@ describe.concurrent('the replicated log', () => {
   );
 
   it('confirms no write whose only peer dies before it has a copy', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const node = await createNode({ name: 'peer', bind: '127.0.0.1:0', label: 'log' });
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
     const registry = await createRegistry(node);
     await registry.register('log', { port: 1 });
     const file = join(folder, 'alone.mjs');
     writeFileSync(file, source);
     const env = { NAME: 'a', SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0', PORT: '0' };
-    const child = crew.add(new Child({ command: process.execPath, args: [file], env }));
+    const child = resources.add(new Child({ command: process.execPath, args: [file], env }));
     await waitFor(() => child.lines.includes('following peer'));
     const { port } = await waitFor(() => registry.resolve('log').find((one) => one.node === 'a'));
 
@@ -117,10 +117,10 @@ describe.concurrent('the replicated log', () => {
 
 async function expectReplaced(registry: Registry, file: string, code: string, env: object) {
   writeFileSync(join(folder, file), code);
-  await using crew = new Crew();
+  await using resources = new Resources();
   const start = (NAME: string): Child => {
     const args = [join(folder, file)];
-    return crew.add(
+    return resources.add(
       new Child({ command: process.execPath, args, env: { ...env, NAME, PORT: '0' } }),
     );
   };

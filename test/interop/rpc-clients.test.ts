@@ -11,7 +11,7 @@ import type { RpcAnswer, RpcClient, StreamEvent } from 'folkmoot/rpc';
 import { firstValueFrom, take, toArray } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent, GoAgentOptions } from '../support/agents/go-agent.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
@@ -23,8 +23,8 @@ const secondKey = 'ZNiJaW13SqmHI02RIUDYJOqTpMG8XuWRTI50ppcywVw=';
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (payload: Uint8Array): string => new TextDecoder().decode(payload);
 
-async function connectTo(crew: Crew, agent: GoAgent, authKey = ''): Promise<RpcClient> {
-  return crew.add(await connectRpc({ address: agent.rpcAddress, authKey }));
+async function connectTo(resources: Resources, agent: GoAgent, authKey = ''): Promise<RpcClient> {
+  return resources.add(await connectRpc({ address: agent.rpcAddress, authKey }));
 }
 
 /** The first so many answers to a query, as lines in an order: a Go agent waits until the time is up. */
@@ -47,15 +47,15 @@ function inWords(answer: RpcAnswer): string {
 
 describeWithPeers('Folkmoot’s client', (peer) => {
   const start = async (
-    crew: Crew,
+    resources: Resources,
     options: Partial<GoAgentOptions> & { readonly name: string },
-  ): Promise<GoAgent> => crew.add(await startGoAgent({ peer, ...options }));
+  ): Promise<GoAgent> => resources.add(await startGoAgent({ peer, ...options }));
 
   it('reads members, statistics and coordinates from a Go agent, joins, and forces leaves', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a', tags: { role: 'web' } });
-    const b = await start(crew, { name: 'b' });
-    const client = await connectTo(crew, a);
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a', tags: { role: 'web' } });
+    const b = await start(resources, { name: 'b' });
+    const client = await connectTo(resources, a);
     expect(await client.members()).toMatchObject([
       {
         name: 'a',
@@ -95,15 +95,15 @@ describeWithPeers('Folkmoot’s client', (peer) => {
   });
 
   it('changes tags and hears events, queries and logs of a Go agent', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a', tags: { role: 'web' } });
-    const b = await start(crew, {
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a', tags: { role: 'web' } });
+    const b = await start(resources, {
       name: 'b',
       join: [a.address],
       config: { event_handlers: ['query:load=printf 0.5'] },
     });
-    const client = await connectTo(crew, a);
-    const other = await connectTo(crew, b);
+    const client = await connectTo(resources, a);
+    const other = await connectTo(resources, b);
     const events: StreamEvent[] = [];
     const lines: string[] = [];
     const stream = client.stream('user,query,member-update').subscribe((event) => {
@@ -156,10 +156,10 @@ describeWithPeers('Folkmoot’s client', (peer) => {
   });
 
   it('rotates the keys of a cluster through a Go agent', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a', encrypt: firstKey });
-    await start(crew, { name: 'b', encrypt: firstKey, join: [a.address] });
-    const client = await connectTo(crew, a);
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a', encrypt: firstKey });
+    await start(resources, { name: 'b', encrypt: firstKey, join: [a.address] });
+    const client = await connectTo(resources, a);
     // It asks everybody by UDP: where a packet is lost it is asked again.
     const succeeds = (check: () => Promise<void>): Promise<true> =>
       waitFor(() => check().then(() => true as const), { describe: 'both have done it' });
@@ -184,15 +184,15 @@ describeWithPeers('Folkmoot’s client', (peer) => {
   });
 
   it('authenticates at a Go agent, which refuses a wrong key', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a', config: { rpc_auth: 'sekret' } });
-    const client = await connectTo(crew, a, 'sekret');
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a', config: { rpc_auth: 'sekret' } });
+    const client = await connectTo(resources, a, 'sekret');
     expect(await client.members()).toHaveLength(1);
-    await expect(connectTo(crew, a, 'wrong')).rejects.toMatchObject({
+    await expect(connectTo(resources, a, 'wrong')).rejects.toMatchObject({
       code: 'ERR_RPC',
       message: 'Invalid authentication token',
     });
-    const stranger = await connectTo(crew, a);
+    const stranger = await connectTo(resources, a);
     await expect(stranger.members()).rejects.toThrow('Authentication required');
     // A Go agent takes the body of what it refused for the next request, and refuses that too.
     await expect(stranger.emit('x')).rejects.toThrow('Authentication required');
@@ -200,17 +200,17 @@ describeWithPeers('Folkmoot’s client', (peer) => {
   });
 
   it('says so where a Go agent does not know a Folkmoot command', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a' });
-    const client = await connectTo(crew, a);
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a' });
+    const client = await connectTo(resources, a);
     const refusal: unknown = await client.ask('folkmoot-services', {}).catch((error) => error);
     expect(FolkmootError.is(refusal) && refusal.message).toBe('Unsupported command');
   });
 
   it('resumes its stream after a Go agent was killed and restarted', async () => {
-    await using crew = new Crew();
-    const a = await start(crew, { name: 'a' });
-    const client = crew.add(await connectRpc({ address: a.rpcAddress, reconnect: true }));
+    await using resources = new Resources();
+    const a = await start(resources, { name: 'a' });
+    const client = resources.add(await connectRpc({ address: a.rpcAddress, reconnect: true }));
     const heard: string[] = [];
     client.stream('user').subscribe((event) => {
       if (event.kind === 'user') heard.push(event.name);
@@ -246,11 +246,11 @@ const run = promisify(execFile);
 const serfRpc = fileURLToPath(new URL('../support/agents/serf-rpc-client.mjs', import.meta.url));
 
 it('the npm package serf-rpc drives a Folkmoot agent by each of its commands', async () => {
-  await using crew = new Crew();
+  await using resources = new Resources();
   const encrypted = { flags: ['-profile=lan', `-encrypt=${firstKey}`] };
   const config = { rpc_auth: 'sekret' };
-  const agent = crew.add(await startFolkmootAgent({ ...encrypted, name: 'packed-1', config }));
-  const peer = crew.add(await startFolkmootAgent({ ...encrypted, name: 'packed-2' }));
+  const agent = resources.add(await startFolkmootAgent({ ...encrypted, name: 'packed-1', config }));
+  const peer = resources.add(await startFolkmootAgent({ ...encrypted, name: 'packed-2' }));
   const args = [serfRpc, agent.rpcAddress, peer.address, 'sekret'];
   const { stdout } = await run(process.execPath, args, { timeout: 60_000 });
   const answers = JSON.parse(stdout) as Record<string, unknown>;

@@ -9,7 +9,7 @@ import { expect, it } from 'vitest';
 
 import { Child } from '../support/processes/child.ts';
 import { release } from '../../src/model/release.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -38,15 +38,15 @@ interface Side {
 
 type Others = readonly [second: GoAgent, third: GoAgent];
 
-async function startGoSide(crew: Crew, peer: Peer): Promise<Side> {
+async function startGoSide(resources: Resources, peer: Peer): Promise<Side> {
   const options = { peer, encrypt: firstKey, config: answering };
-  const a = crew.add(await startGoAgent({ ...options, name: 'a', tags: { role: 'web' } }));
-  const others = await startOthers(crew, peer, a.address);
+  const a = resources.add(await startGoAgent({ ...options, name: 'a', tags: { role: 'web' } }));
+  const others = await startOthers(resources, peer, a.address);
   return sideOf(a.rpcAddress, a, others);
 }
 
-async function startFolkmootSide(crew: Crew, peer: Peer): Promise<Side> {
-  const node = crew.add(
+async function startFolkmootSide(resources: Resources, peer: Peer): Promise<Side> {
+  const node = resources.add(
     await createNode({
       name: 'a',
       bind: '127.0.0.1:0',
@@ -60,22 +60,22 @@ async function startFolkmootSide(crew: Crew, peer: Peer): Promise<Side> {
   node.answer('load', () => 'load of a');
   const lines = new ReplaySubject<string>(1);
   lines.next('2026/11/22 12:00:00 [INFO] agent: Serf agent starting');
-  const server = crew.add(
+  const server = resources.add(
     await serveRpc(node, {
       listen: { ip: '127.0.0.1', port: 0 },
       monitor: () => lines,
     }),
   );
-  const others = await startOthers(crew, peer, addressOf(node));
+  const others = await startOthers(resources, peer, addressOf(node));
   const rpc = `127.0.0.1:${server.address.port}`;
   return sideOf(rpc, { name: 'a', address: addressOf(node) }, others);
 }
 
-async function startOthers(crew: Crew, peer: Peer, join: string): Promise<Others> {
+async function startOthers(resources: Resources, peer: Peer, join: string): Promise<Others> {
   const options = { peer, encrypt: firstKey, config: answering, join: [join] };
   const b = await startGoAgent({ ...options, name: 'b', tags: { role: 'lb', dc: 'east' } });
-  crew.add(b);
-  return [b, crew.add(await startGoAgent({ ...options, name: 'c' }))];
+  resources.add(b);
+  return [b, resources.add(await startGoAgent({ ...options, name: 'c' }))];
 }
 
 function sideOf(
@@ -141,10 +141,10 @@ class Pair {
     this.folkmoot = folkmoot;
   }
 
-  static async start(crew: Crew, peer: Peer): Promise<Pair> {
+  static async start(resources: Resources, peer: Peer): Promise<Pair> {
     const [go, folkmoot] = await Promise.all([
-      startGoSide(crew, peer),
-      startFolkmootSide(crew, peer),
+      startGoSide(resources, peer),
+      startFolkmootSide(resources, peer),
     ]);
     const pair = new Pair(peer, go, folkmoot);
     for (const side of [go, folkmoot]) await pair.sees(side, '-status=alive', 3);
@@ -193,8 +193,8 @@ class Pair {
 
 describeWithPeers('the serf command', (peer) => {
   it('shows the members, coordinates and statistics of a Folkmoot node as those of a Go agent', async () => {
-    await using crew = new Crew();
-    const pair = await Pair.start(crew, peer);
+    await using resources = new Resources();
+    const pair = await Pair.start(resources, peer);
     expect(
       await pair.differences(
         ['members'],
@@ -228,8 +228,8 @@ describeWithPeers('the serf command', (peer) => {
   });
 
   it('prints round-trip times and statistics in the same words', async () => {
-    await using crew = new Crew();
-    const pair = await Pair.start(crew, peer);
+    await using resources = new Resources();
+    const pair = await Pair.start(resources, peer);
     for (const side of [pair.go, pair.folkmoot]) {
       for (const name of ['b', 'c']) {
         await waitFor(async () => (await ask(peer, side, 'rtt', name, 'a')).includes('exit 0'), {
@@ -259,8 +259,8 @@ describeWithPeers('the serf command', (peer) => {
   });
 
   it('asks queries and sends events through a Folkmoot node as through a Go agent', async () => {
-    await using crew = new Crew();
-    const pair = await Pair.start(crew, peer);
+    await using resources = new Resources();
+    const pair = await Pair.start(resources, peer);
     expect(
       await pair.differences(
         ['query', '-no-ack', 'load'],
@@ -291,8 +291,8 @@ describeWithPeers('the serf command', (peer) => {
   });
 
   it('changes tags, keys and membership through a Folkmoot node as through a Go agent', async () => {
-    await using crew = new Crew();
-    const pair = await Pair.start(crew, peer);
+    await using resources = new Resources();
+    const pair = await Pair.start(resources, peer);
     expect(
       await pair.differences(
         ['tags', '-set', 'ver=2', '-set', 'dc=west'],
@@ -332,10 +332,12 @@ describeWithPeers('the serf command', (peer) => {
   });
 
   it('follows the log and the events of a Folkmoot node, until that node has left', async () => {
-    await using crew = new Crew();
-    const pair = await Pair.start(crew, peer);
+    await using resources = new Resources();
+    const pair = await Pair.start(resources, peer);
     const watching = [pair.go, pair.folkmoot].map((side) =>
-      crew.add(new Child({ command: peer.binary, args: ['monitor', `-rpc-addr=${side.address}`] })),
+      resources.add(
+        new Child({ command: peer.binary, args: ['monitor', `-rpc-addr=${side.address}`] }),
+      ),
     );
     for (const child of watching) {
       await waitFor(() => child.text().includes('agent: Serf agent starting'), {

@@ -11,7 +11,7 @@ import { describeWithPeers } from '../support/machine/peers.ts';
 import { freePort } from '../support/machine/ports.ts';
 import { importFrom, lastRelease } from '../support/machine/releases.ts';
 import { temporaryFolder } from '../support/machine/temporary-folder.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { keptWarnings } from '../support/results/kept-log.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
@@ -22,10 +22,10 @@ const configured = { configured: true };
 
 describeWithPeers('a shared node beside a Go agent and the last release', (peer) => {
   it.skipIf(!release.isReady)('goes through two rotations in a row', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const released = await importFrom<{ createNode: typeof createNode }>(release.root, 'index.js');
-    const go = crew.add(await startGoAgent({ peer, name: 'go', encrypt: first }));
-    const old = crew.add(
+    const go = resources.add(await startGoAgent({ peer, name: 'go', encrypt: first }));
+    const old = resources.add(
       await released.createNode({
         name: 'old',
         bind: '127.0.0.1:0',
@@ -36,9 +36,11 @@ describeWithPeers('a shared node beside a Go agent and the last release', (peer)
     await old.join([go.address]);
     const { warnings, logger } = keptWarnings();
     const bind = `127.0.0.1:${await freePort('127.0.0.1')}`;
-    const sharedSocket = join(crew.add(temporaryFolder()).path, 's');
+    const sharedSocket = join(resources.add(temporaryFolder()).path, 's');
     const worker = async (encryptKey: string, ...keys: string[]) =>
-      crew.add(await createNode({ name: 'shared', bind, sharedSocket, encryptKey, keys, logger }));
+      resources.add(
+        await createNode({ name: 'shared', bind, sharedSocket, encryptKey, keys, logger }),
+      );
     const [a, b] = [await worker(first), await worker(first)];
     await a.join([go.address]);
     await waitFor(() => old.members.size === 3 && b.members.size === 3);

@@ -8,7 +8,7 @@ import { parseAddress } from '../../src/snapshot/snapshot-line.ts';
 import { nodeDisk } from '../../src/snapshot/node-disk.ts';
 import { openSnapshot } from '../../src/snapshot/snapshot-file.ts';
 import type { SnapshotClocks } from '../../src/snapshot/snapshot-fold.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent, GoAgentOptions } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -20,11 +20,13 @@ import type { PlainState } from '../support/snapshot/snapshot-fixture.ts';
 
 describeWithPeers('a snapshot file', (peer) => {
   it('of Folkmoot brings a Go agent back into its cluster, with its clocks', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     await using place = makePlace();
-    const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go one' }));
     await write(place.path, [one], { memberTime: 70, eventTime: 80, queryTime: 90 });
-    const two = crew.add(await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }));
+    const two = resources.add(
+      await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }),
+    );
     await allSee([one, two], aliveView([one, two]));
     const { members: m, events: e, queries: q } = await clocksOf(two);
     expect([m, e, q].map((time, index) => time > 70 + 10 * index)).toEqual([true, true, true]);
@@ -32,11 +34,11 @@ describeWithPeers('a snapshot file', (peer) => {
   });
 
   it('of a Go agent gives Folkmoot its members and clocks, while it runs and after it is killed', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     await using place = makePlace();
-    const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
-    const two = crew.add(await startGoAgent(options));
+    const two = resources.add(await startGoAgent(options));
     const both = { 'go one': one.address, 'go-2': two.address };
     await untilFileSays(place.path, one, ({ nodes, clocks }) => {
       expect(nodes).toEqual(both);
@@ -47,11 +49,11 @@ describeWithPeers('a snapshot file', (peer) => {
   });
 
   it('of a Go agent that left lists no members, unless the node rejoins after a leave', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     await using place = makePlace();
-    const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
-    const two = crew.add(await startGoAgent(options));
+    const two = resources.add(await startGoAgent(options));
     await allSee([one, two], aliveView([one, two]));
     await two.leave();
     expect((await read(place.path)).nodes).toEqual({});
@@ -59,32 +61,34 @@ describeWithPeers('a snapshot file', (peer) => {
   });
 
   it('of a Folkmoot node that left makes a Go agent rejoin nobody', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     await using place = makePlace();
-    const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go one' }));
     await write(place.path, [one], { memberTime: 70, eventTime: 80, queryTime: 90 }, 'leaves');
-    const two = crew.add(await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }));
+    const two = resources.add(
+      await startGoAgent({ peer, name: 'go-2', ...snapshotAt(place.path) }),
+    );
     expect(Object.keys(await two.view())).toEqual(['go-2']);
     expect(two.log).not.toContain('Attempting re-join');
     expect((await clocksOf(two)).events).toBe(1);
   });
 
   it('of a killed Go agent, continued by Folkmoot, brings the Go agent back', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     await using place = makePlace();
-    const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
+    const one = resources.add(await startGoAgent({ peer, name: 'go one' }));
     const options = { peer, name: 'go-2', join: [one.address], ...snapshotAt(place.path) };
-    const two = crew.add(await startGoAgent(options));
+    const two = resources.add(await startGoAgent(options));
     await untilFileSays(place.path, one, ({ nodes }) => {
       expect(Object.keys(nodes)).toContain('go one');
     });
     await two.kill();
     await allSeeStatus([one], 'go-2', 'failed');
     await one.kill();
-    const three = crew.add(await startGoAgent({ peer, name: 'go-3' }));
+    const three = resources.add(await startGoAgent({ peer, name: 'go-3' }));
     await write(place.path, [three], { memberTime: 70, eventTime: 80, queryTime: 90 });
     const again = { peer, name: 'go-2', port: two.port, ...snapshotAt(place.path) };
-    const back = crew.add(await startGoAgent(again));
+    const back = resources.add(await startGoAgent(again));
     await allSee([back, three], aliveView([back, three]));
     expect((await clocksOf(back)).events).toBeGreaterThan(80);
   });

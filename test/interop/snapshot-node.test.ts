@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import type { NodeOptions } from 'folkmoot';
 import { Program, makePlace, untilFileSays } from '../support/snapshot/snapshot-place.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { startGoAgent } from '../support/agents/go-agent.ts';
 import type { GoAgent } from '../support/agents/go-agent.ts';
 import { describeWithPeers } from '../support/machine/peers.ts';
@@ -15,10 +15,10 @@ import { waitFor } from '../support/results/wait-for.ts';
 
 describeWithPeers('a snapshot file of a running node', (peer) => {
   it('of a killed Folkmoot node brings a Go agent back in its place, and the reverse, and no event comes twice', async () => {
-    await using crew = new Crew();
-    const world = await makeWorld(crew, peer);
+    await using resources = new Resources();
+    const world = await makeWorld(resources, peer);
     const { one, place } = world;
-    const folkmoot = crew.add(new Program(world.folkmoot, { join: [one.address] }));
+    const folkmoot = resources.add(new Program(world.folkmoot, { join: [one.address] }));
     await folkmoot.says('up');
     await one.emit('first');
     await waitFor(() => folkmoot.events.length === 1, {
@@ -31,7 +31,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await folkmoot.kill();
     await one.emit('second');
 
-    const go = crew.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(world.go));
     await allSeeStatus([one, go], 'n', 'alive');
     await allSeeStatus([go], 'one', 'alive');
     await hears(go, 'second');
@@ -50,7 +50,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await allSeeStatus([one], 'n', 'failed');
     await one.emit('fourth');
 
-    const back = crew.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(world.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
     await waitFor(() => names(back).includes('fourth'), {
@@ -65,10 +65,10 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
   });
 
   it('of a node that left, Folkmoot or Go, makes the other rejoin nobody', async () => {
-    await using crew = new Crew();
-    const world = await makeWorld(crew, peer);
+    await using resources = new Resources();
+    const world = await makeWorld(resources, peer);
     const { one, place } = world;
-    const folkmoot = crew.add(
+    const folkmoot = resources.add(
       new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
     );
     await folkmoot.says('up');
@@ -77,7 +77,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await allSeeStatus([one], 'n', 'left');
     expect(place.state.nodes).toEqual({});
 
-    const go = crew.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(world.go));
     expect(Object.keys(await go.view())).toEqual(['n']);
     expect(go.log).not.toContain('Attempting re-join');
     await go.join(one.address);
@@ -85,7 +85,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = crew.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(world.folkmoot));
     await back.says('up');
     await one.emit('unheard');
     expect(back.lines).not.toContain('member-join one');
@@ -93,10 +93,10 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
   });
 
   it('of a node that left brings the other back if that rejoins after a leave', async () => {
-    await using crew = new Crew();
-    const world = await makeWorld(crew, peer, true);
+    await using resources = new Resources();
+    const world = await makeWorld(resources, peer, true);
     const { one } = world;
-    const folkmoot = crew.add(
+    const folkmoot = resources.add(
       new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
     );
     await folkmoot.says('up');
@@ -104,22 +104,22 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await folkmoot.ended;
     await allSeeStatus([one], 'n', 'left');
 
-    const go = crew.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(world.go));
     await allSeeStatus([go], 'one', 'alive');
     await allSeeStatus([one], 'n', 'alive');
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = crew.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(world.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
   });
 });
 
 /** A Go agent that stays, and the same name, port and file for whoever takes the other place. */
-async function makeWorld(crew: Crew, peer: Peer, rejoinAfterLeave = false) {
-  const place = crew.add(await makePlace());
-  const one = crew.add(await startGoAgent({ peer, name: 'one' }));
+async function makeWorld(resources: Resources, peer: Peer, rejoinAfterLeave = false) {
+  const place = resources.add(await makePlace());
+  const one = resources.add(await startGoAgent({ peer, name: 'one' }));
   const port = await freePort('127.0.0.1');
   const snapshot = { path: place.path, rejoinAfterLeave };
   const folkmoot: NodeOptions = { name: 'n', bind: `127.0.0.1:${port}`, snapshot };

@@ -16,7 +16,7 @@ import { describeWithPeers } from '../support/machine/peers.ts';
 import { freePort } from '../support/machine/ports.ts';
 import { importFrom, lastRelease } from '../support/machine/releases.ts';
 import { temporaryFolder } from '../support/machine/temporary-folder.ts';
-import { Crew } from '../support/processes/crew.ts';
+import { Resources } from '../support/processes/resources.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const release = lastRelease();
@@ -27,8 +27,8 @@ describeWithPeers('beside a Go agent and the last release', (peer) => {
   it.skipIf(!release.isReady)(
     'a query that has ended runs on no member that joins later',
     async () => {
-      await using crew = new Crew();
-      const ran = join(crew.add(temporaryFolder()).path, 'ran');
+      await using resources = new Resources();
+      const ran = join(resources.add(temporaryFolder()).path, 'ran');
       await using node = await createNode({ bind: '127.0.0.1:0', logger: false });
       node.answer('restart', () => 'done');
       expect((await node.query('restart', '', { timeoutMs: 600_000 }).summary).end).toBe(
@@ -40,8 +40,8 @@ describeWithPeers('beside a Go agent and the last release', (peer) => {
         `-join=${formatAddress(node.address)}`,
         `-event-handler=query=echo $SERF_QUERY_NAME >> ${ran}`,
       ];
-      crew.add(await startGoAgent({ peer, name: 'go', flags }));
-      crew.add(
+      resources.add(await startGoAgent({ peer, name: 'go', flags }));
+      resources.add(
         await startFolkmootAgent({ script: join(release.root, 'dist/agent/main.js'), flags }),
       );
       await waitFor(() => node.members.size === 3);
@@ -57,18 +57,18 @@ describeWithPeers('beside a Go agent and the last release', (peer) => {
   ])(
     'a restarted agent runs no old deploy if %s dials it before its own %s',
     async (dialler, flag) => {
-      await using crew = new Crew();
-      const ran = join(crew.add(temporaryFolder()).path, 'ran');
+      await using resources = new Resources();
+      const ran = join(resources.add(temporaryFolder()).path, 'ran');
       const released = await importFrom<{ createNode: typeof createNode }>(
         release.root,
         'index.js',
       );
-      const go = crew.add(await startGoAgent({ peer, name: 'go' }));
-      const old = crew.add(await released.createNode({ bind: '127.0.0.1:0', logger: false }));
+      const go = resources.add(await startGoAgent({ peer, name: 'go' }));
+      const old = resources.add(await released.createNode({ bind: '127.0.0.1:0', logger: false }));
       await old.join([go.address]);
       const web = { name: 'web', port: await freePort('127.0.0.1') };
       const handler = `-event-handler=user:deploy=cat >> ${ran}`;
-      const before = crew.add(
+      const before = resources.add(
         await startFolkmootAgent({ ...web, flags: [handler, `-join=${go.address}`] }),
       );
       await go.emit('deploy', 'v1');
@@ -85,11 +85,13 @@ describeWithPeers('beside a Go agent and the last release', (peer) => {
         0,
         '127.0.0.1',
       );
-      crew.add({ [Symbol.asyncDispose]: async () => void seed.close() });
+      resources.add({ [Symbol.asyncDispose]: async () => void seed.close() });
       await once(seed, 'listening');
       const dialled = once(seed, 'connection');
       const seedFlag = `${flag}=127.0.0.1:${(seed.address() as AddressInfo).port}`;
-      const after = crew.add(await launchFolkmootAgent({ ...web, flags: [handler, seedFlag] }));
+      const after = resources.add(
+        await launchFolkmootAgent({ ...web, flags: [handler, seedFlag] }),
+      );
       await dialled;
       await (dialler === 'the Go agent' ? go.join(after.address) : old.join([after.address]));
       await waitFor(async () => Object.keys(await after.view()).length === 3);

@@ -15,7 +15,7 @@ import { RegistryAgent } from 'folkmoot/http';
 import { createRegistry } from 'folkmoot/registry';
 import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
-import { Crew } from '../../../test/support/processes/crew.ts';
+import { Resources } from '../../../test/support/processes/resources.ts';
 import { readMethod } from '../read-method.ts';
 import { arrivalsOf, outcomeOf, serversOf } from './model.ts';
 import type { Arrival, Clock, Outcome, Response } from './model.ts';
@@ -71,12 +71,12 @@ export async function playOnSockets(
   scene: Scene,
   library: keyof typeof libraries,
 ): Promise<Outcome[]> {
-  const crew = new Crew();
+  const resources = new Resources();
   const defer: Defer = (close) =>
-    crew.add({ [Symbol.asyncDispose]: async () => void (await close()) });
+    resources.add({ [Symbol.asyncDispose]: async () => void (await close()) });
   try {
     const registry = await createRegistry(
-      crew.add(await createNode({ bind: '127.0.0.1:0', logger: false })),
+      resources.add(await createNode({ bind: '127.0.0.1:0', logger: false })),
     );
     let began = performance.now();
     const clock: Clock = {
@@ -108,7 +108,7 @@ export async function playOnSockets(
     }
     return await Promise.all(lanes.map(async ({ times }) => outcomeOf(await Promise.all(times))));
   } finally {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { OrderedChild } from '../../../test/support/processes/ordered-child.ts';
-import { Crew } from '../../../test/support/processes/crew.ts';
+import { Resources } from '../../../test/support/processes/resources.ts';
 import { createNetwork } from '../../../test/support/machine/namespaces.ts';
 import type { NamespaceHost, Network } from '../../../test/support/machine/namespaces.ts';
 import { builds } from '../../harness/builds.ts';
@@ -50,7 +50,7 @@ export async function withFleet<Result>(
 ): Promise<Result> {
   const roles = [...Array.from({ length: serverCount }, () => 'server'), ...clients];
   const network = await createNetwork(roles.length + 1);
-  const crew = new Crew();
+  const resources = new Resources();
   const start = async (role: string, index: number): Promise<FleetProcess> => {
     const host = network.hosts[index] as NamespaceHost;
     const plan = {
@@ -61,7 +61,7 @@ export async function withFleet<Result>(
       servers: serverCount,
     };
     const args = [program, JSON.stringify(plan)];
-    const child = crew.add(new OrderedChild({ args, prefix: host.prefix }));
+    const child = resources.add(new OrderedChild({ args, prefix: host.prefix }));
     await child.ready;
     return { child, host, ask: child.order.bind(child) };
   };
@@ -77,7 +77,7 @@ export async function withFleet<Result>(
       startMember: () => start('member', roles.length),
     });
   } finally {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
     await network[Symbol.asyncDispose]();
   }
 }

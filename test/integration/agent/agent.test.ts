@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasProc } from '../../support/machine/host.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { startMuteServer } from '../../support/network/mute-server.ts';
@@ -56,11 +56,11 @@ describe.concurrent('an agent', () => {
   it.runIf(hasProc)(
     'appears in the process list as serf if a link of that name starts it',
     async () => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const link = join(folder, 'serf');
       await symlink(fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url)), link);
       const args = [link, 'agent', '-node=a', '-bind=127.0.0.1:0', '-rpc-addr=127.0.0.1:0'];
-      const agent = crew.add(new Child({ command: process.execPath, args }));
+      const agent = resources.add(new Child({ command: process.execPath, args }));
       await waitFor(() => agent.text().includes('Log data will now stream'), {
         describe: 'it runs',
       });
@@ -118,9 +118,9 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
     ['a termination', 'SIGTERM', {}, 1, 'failed'],
     ['a termination, to leave', 'SIGTERM', { leave_on_terminate: true }, 0, 'left'],
   ])('ends the agent as it ends a Serf agent: %s', async (_, signal, config, exitCode, status) => {
-    await using crew = new Crew();
-    const other = crew.add(await startFolkmootAgent());
-    const agent = crew.add(
+    await using resources = new Resources();
+    const other = resources.add(await startFolkmootAgent());
+    const agent = resources.add(
       await startFolkmootAgent({ name: 'a', config, flags: [`-join=${other.address}`] }),
     );
     agent.signal(signal);
@@ -132,10 +132,10 @@ describe.concurrent('a signal', { tags: 'long' }, () => {
   });
 
   it('that is repeated during the leave ends the agent at once', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     // Who is alone has nobody to tell, and is gone before anybody can press a key twice.
-    const other = crew.add(await startFolkmootAgent());
-    const agent = crew.add(await startFolkmootAgent({ flags: [`-join=${other.address}`] }));
+    const other = resources.add(await startFolkmootAgent());
+    const agent = resources.add(await startFolkmootAgent({ flags: [`-join=${other.address}`] }));
     agent.signal('SIGINT');
     await agent.says('Gracefully shutting down agent...');
     agent.signal('SIGINT');
@@ -215,9 +215,9 @@ describe.concurrent('a keyring file', () => {
 describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_join
   it('at the start forms a cluster of two members', async () => {
-    await using crew = new Crew();
-    const first = crew.add(await startFolkmootAgent({ name: 'a' }));
-    const second = crew.add(
+    await using resources = new Resources();
+    const first = resources.add(await startFolkmootAgent({ name: 'a' }));
+    const second = resources.add(
       await startFolkmootAgent({ name: 'b', flags: [`-join=${first.address}`, '-replay'] }),
     );
     expect(second.text).toContain('==> Joining cluster...(replay: true)');
@@ -237,12 +237,12 @@ describe.concurrent('a join', { tags: 'long' }, () => {
 
   // Go: TestCommandRun_retry_join
   it('is tried until it works, in the background', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const port = await freePort('127.0.0.1');
     const flags = [`-retry-join=127.0.0.1:${port}`, '-retry-interval=1s'];
-    const agent = crew.add(await startFolkmootAgent({ name: 'b', flags }));
+    const agent = resources.add(await startFolkmootAgent({ name: 'b', flags }));
     await agent.says(/Join failed: .*, retrying in 1s/);
-    crew.add(await startFolkmootAgent({ name: 'a', port }));
+    resources.add(await startFolkmootAgent({ name: 'a', port }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(statuses(await agent.view())).toEqual({ a: 'alive', b: 'alive' });
   });
@@ -260,16 +260,16 @@ describe.concurrent('a join', { tags: 'long' }, () => {
 
 describe.concurrent('a name that another node has', { tags: 'long' }, () => {
   it('makes the agent that lost the vote exit with 0, as in Serf', async () => {
-    await using crew = new Crew();
-    const first = crew.add(await startFolkmootAgent({ name: 'same' }));
-    const second = crew.add(await startFolkmootAgent({ name: 'same' }));
+    await using resources = new Resources();
+    const first = resources.add(await startFolkmootAgent({ name: 'same' }));
+    const second = resources.add(await startFolkmootAgent({ name: 'same' }));
     // Who joins a member of its own name is refused: but here two clusters of one each meet.
     const voters = await Promise.all(
       [first, first, second].map(({ address }, index) =>
         startFolkmootAgent({ name: `v${index}`, flags: [`-join=${address}`] }),
       ),
     );
-    for (const voter of voters) crew.add(voter);
+    for (const voter of voters) resources.add(voter);
     // An agent learns of its rival only by a push/pull with the other side; a random one may take minutes.
     await voters[0]?.rpc((client) => client.join([second.address]));
     const loser = await Promise.race([

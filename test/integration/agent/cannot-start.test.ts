@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasProc } from '../../support/machine/host.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { freePort } from '../../support/machine/ports.ts';
@@ -62,12 +62,14 @@ describe.concurrent('an agent that cannot start', () => {
   });
 
   it('because its ports are taken says which', async () => {
-    await using crew = new Crew();
-    const first = crew.add(await startFolkmootAgent());
-    const gossip = crew.add(await launchFolkmootAgent({ port: first.port }));
+    await using resources = new Resources();
+    const first = resources.add(await startFolkmootAgent());
+    const gossip = resources.add(await launchFolkmootAgent({ port: first.port }));
     expect(await gossip.exitCode()).toBe(1);
     expect(gossip.text).toMatch(new RegExp(`^==> .*127\\.0\\.0\\.1:${first.port}`, 'm'));
-    const rpc = crew.add(await launchFolkmootAgent({ flags: [`-rpc-addr=${first.rpcAddress}`] }));
+    const rpc = resources.add(
+      await launchFolkmootAgent({ flags: [`-rpc-addr=${first.rpcAddress}`] }),
+    );
     expect(await rpc.exitCode()).toBe(1);
     expect(rpc.text).toMatch(/^==> Cannot listen for RPC on .*: another process listens there/m);
   });

@@ -11,7 +11,7 @@ import type { ServiceInstance } from 'folkmoot/registry';
 import { connectRpc } from 'folkmoot/rpc';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasPrlimit, hasProc, loopbackName } from '../../support/machine/host.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -51,7 +51,7 @@ function limitDescriptors({ pid }: FolkmootAgent, count: number): void {
 }
 
 async function poorAgent(
-  crew: Crew,
+  resources: Resources,
   handler: string,
 ): Promise<{
   readonly agent: FolkmootAgent;
@@ -63,10 +63,10 @@ async function poorAgent(
     '-handler-concurrency=64',
     `-iface=${loopbackName}`,
   ];
-  const agent = crew.add(
+  const agent = resources.add(
     await startFolkmootAgent({ name: 'poor', prefix, flags, config: { services } }),
   );
-  const client = crew.add(await connectRpc({ address: agent.rpcAddress }));
+  const client = resources.add(await connectRpc({ address: agent.rpcAddress }));
   const webIs = async (status: string): Promise<boolean> => {
     const found = await client.ask('folkmoot-resolve', { service: 'web', healthy: false });
     return (found as readonly ServiceInstance[])[0]?.status === status;
@@ -79,8 +79,8 @@ async function poorAgent(
 it.runIf(hasProc)(
   'clients cannot use up the file descriptors that scripts and checks need',
   async () => {
-    await using crew = new Crew();
-    const { agent, emit, webIs } = await poorAgent(crew, 'echo handled $SERF_USER_EVENT');
+    await using resources = new Resources();
+    const { agent, emit, webIs } = await poorAgent(resources, 'echo handled $SERF_USER_EVENT');
     const crowd = crowdAt(agent.rpcAddress);
     await waitFor(() => crowd.every(({ connecting }) => !connecting) && !crowd.every(isHeld), {
       describe: 'some are hung up on',
@@ -96,13 +96,16 @@ it.runIf(hasProc)(
 it.runIf(hasPrlimit)(
   'scripts and checks fail while there are no descriptors, the agent does not',
   async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     using home = temporaryFolder();
     const goOn = join(home.path, 'go-on');
     // Scripts outlive their agent: these end with their folder at the latest, also when the test fails.
     const isOver = `[ -e ${goOn} ] || [ ! -d ${home.path} ]`;
     const waits = `[ "$SERF_USER_EVENT" = late ] || until ${isOver}; do sleep 0.2; done`;
-    const { agent, emit, webIs } = await poorAgent(crew, `${waits}; echo handled $SERF_USER_EVENT`);
+    const { agent, emit, webIs } = await poorAgent(
+      resources,
+      `${waits}; echo handled $SERF_USER_EVENT`,
+    );
     // Each script that runs holds some.
     await waitFor(
       async () => {

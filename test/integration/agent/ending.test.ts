@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { gracefulLeaveMsMax } from '../../../src/agent/run-agent.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { startMuteServer } from '../../support/network/mute-server.ts';
@@ -20,9 +20,11 @@ const slow = '-profile=wan';
 
 describe.concurrent('a leave', () => {
   it('that takes longer than Serf waits for is given up, with exit code 1', async () => {
-    await using crew = new Crew();
-    const other = crew.add(await startFolkmootAgent({ flags: [slow] }));
-    const agent = crew.add(await startFolkmootAgent({ flags: [slow, `-join=${other.address}`] }));
+    await using resources = new Resources();
+    const other = resources.add(await startFolkmootAgent({ flags: [slow] }));
+    const agent = resources.add(
+      await startFolkmootAgent({ flags: [slow, `-join=${other.address}`] }),
+    );
     agent.signal('SIGINT');
     await agent.says('requesting graceful leave from Serf');
     // Its time goes on while it does not.
@@ -41,9 +43,9 @@ describe.concurrent('a leave', () => {
     ['termination', 'SIGINT', 'SIGTERM', {}],
     ['interrupt', 'SIGTERM', 'SIGINT', { leave_on_terminate: true }],
   ])('is cut short by another %s (%s, %s), with exit code 1', async (_, first, second, config) => {
-    await using crew = new Crew();
-    const other = crew.add(await startFolkmootAgent({ flags: [slow] }));
-    const agent = crew.add(
+    await using resources = new Resources();
+    const other = resources.add(await startFolkmootAgent({ flags: [slow] }));
+    const agent = resources.add(
       await startFolkmootAgent({ config: { ...config }, flags: [slow, `-join=${other.address}`] }),
     );
     agent.signal(first);
@@ -56,11 +58,11 @@ describe.concurrent('a leave', () => {
 
 describe.concurrent('an agent', () => {
   it('whose worker is lost again and again says so, and ends with exit code 1', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const doom = join(folder, 'doom');
     const preload = new URL('../../support/faults/worker-doom.mjs', import.meta.url).href;
-    const agent = crew.add(
+    const agent = resources.add(
       await startFolkmootAgent({
         environment: { NODE_OPTIONS: `--import=${preload}`, FOLKMOOT_TEST_DOOM: doom },
       }),
@@ -71,12 +73,12 @@ describe.concurrent('an agent', () => {
   });
 
   it('with name conflict resolution turned off keeps its name despite a conflict', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const config = { disable_name_resolution: true };
-    const first = crew.add(await startFolkmootAgent({ name: 'same', config }));
-    const second = crew.add(await startFolkmootAgent({ name: 'same', config }));
-    const one = crew.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
-    const two = crew.add(await startFolkmootAgent({ flags: [`-join=${second.address}`] }));
+    const first = resources.add(await startFolkmootAgent({ name: 'same', config }));
+    const second = resources.add(await startFolkmootAgent({ name: 'same', config }));
+    const one = resources.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
+    const two = resources.add(await startFolkmootAgent({ flags: [`-join=${second.address}`] }));
     await two.rpc((client) => client.join([one.address]));
     // It tells the first of the second itself: by chance that could take several push/pulls.
     await two.rpc((client) => client.join([first.address]));

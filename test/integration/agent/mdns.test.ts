@@ -11,7 +11,7 @@ import { openMdns } from '../../../src/seeds/mdns/mdns.ts';
 import type { MdnsOptions } from '../../../src/seeds/mdns/mdns.ts';
 import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import type { MdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { loopbackName } from '../../support/machine/host.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -69,14 +69,14 @@ describe('members of a cluster', () => {
   });
 
   it('find each other if one is a program and one an agent', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const cluster = newCluster();
     const seeds = [`provider=mdns cluster=${cluster} interface=${loopbackName}`];
-    const node = crew.add(
+    const node = resources.add(
       await createNode({ name: 'program', bind: '127.0.0.1:0', seeds, logger: false }),
     );
     await node.ready();
-    crew.add(
+    resources.add(
       await startFolkmootAgent({
         name: 'agent',
         flags: [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`],
@@ -86,12 +86,12 @@ describe('members of a cluster', () => {
   });
 
   it('meet as two agents that know only the name of their cluster', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const cluster = newCluster();
     const flags = [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`];
-    const first = crew.add(await startFolkmootAgent({ name: 'first', flags }));
+    const first = resources.add(await startFolkmootAgent({ name: 'first', flags }));
     expect(first.text).toContain(`mDNS cluster: ${cluster}`);
-    const second = crew.add(await startFolkmootAgent({ name: 'second', flags }));
+    const second = resources.add(await startFolkmootAgent({ name: 'second', flags }));
     // Either may find the other first, and nobody dials a live member.
     await waitFor(() => (first.text + second.text).includes('agent.mdns: Joined 1 hosts'), {
       deadlineMs: 60_000,

@@ -8,13 +8,13 @@ import { describe, expect, it } from 'vitest';
 import { LogFile, FileTaken } from '../../../src/snapshot/log-file.ts';
 import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
 import { lockFile } from '../../../src/system/files/lock-file.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { findProgram } from '../../support/machine/programs.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 
-function pathOf(crew: Crew): string {
-  const folder = crew.add(temporaryFolder()).path;
+function pathOf(resources: Resources): string {
+  const folder = resources.add(temporaryFolder()).path;
   return join(folder, 'state');
 }
 
@@ -23,11 +23,11 @@ describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner',
     ['-data-dir', 'another agent uses the folder'],
     ['-snapshot', 'another node uses the snapshot file'],
   ])('is refused the %s of a running agent, and gets it after kill -9', async (flag, text) => {
-    await using crew = new Crew();
-    const path = pathOf(crew);
+    await using resources = new Resources();
+    const path = pathOf(resources);
     const flags = ['-registry', `${flag}=${path}`];
-    const first = crew.add(await startFolkmootAgent({ flags }));
-    const second = crew.add(await launchFolkmootAgent({ flags }));
+    const first = resources.add(await startFolkmootAgent({ flags }));
+    const second = resources.add(await launchFolkmootAgent({ flags }));
     expect(await second.exitCode()).toBe(1);
     expect(second.text).toContain(`${text} ${path}`);
     await first.rpc((client) => client.ask('folkmoot-register', { service: 'of-first' }));
@@ -37,9 +37,9 @@ describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner',
   });
 
   it('is refused a snapshot after a compaction too, until the file is closed', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const lock = async (descriptor: number) => (await lockFile(descriptor, 0)) === 'locked';
-    const place = { disk: nodeDisk, path: pathOf(crew), lock };
+    const place = { disk: nodeDisk, path: pathOf(resources), lock };
     const first = await LogFile.open(place, 0o600);
     await first.replace([]);
     await expect(LogFile.open(place, 0o600)).rejects.toThrow(FileTaken);

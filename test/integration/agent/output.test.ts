@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasTerminals } from '../../support/machine/host.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -26,12 +26,12 @@ const emit = (agent: FolkmootAgent, name: string): Promise<void> =>
 it.skipIf(!isRoot)(
   'an agent loses log lines while the disk is full, and logs again when there is room',
   async () => {
-    await using crew = new Crew();
-    const { folder } = crew.add(await makeSmallDisk(diskBytes));
+    await using resources = new Resources();
+    const { folder } = resources.add(await makeSmallDisk(diskBytes));
     const log = join(folder, 'agent.log');
     const filler = join(folder, 'filler');
     const prefix = shell(`exec "$@" >>'${log}'`);
-    const agent = crew.add(await launchFolkmootAgent({ name: 'logged', prefix }));
+    const agent = resources.add(await launchFolkmootAgent({ name: 'logged', prefix }));
     const isLogged = (what: string): Promise<unknown> =>
       waitFor(async () => (await readFile(log, 'utf8')).includes(what), {
         describe: `the log has ${what}`,
@@ -56,14 +56,16 @@ it.skipIf(!isRoot)(
 it.runIf(hasTerminals)(
   'an agent outlives its terminal, and still ends with exit code 0',
   async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const exitCode = join(folder, 'exit-code');
     // The shell on the terminal is told of its end as well, and has to outlive the agent.
     const line = `trap : HUP; \${*@Q}; echo \\$? >'${exitCode}'`;
     const prefix = shell(`exec script --quiet --command "${line}" /dev/null`);
     const environment = { SHELL: '/bin/sh' };
-    const agent = crew.add(await startFolkmootAgent({ name: 'on-terminal', prefix, environment }));
+    const agent = resources.add(
+      await startFolkmootAgent({ name: 'on-terminal', prefix, environment }),
+    );
 
     // With `script` the terminal goes.
     agent.signal('SIGKILL');

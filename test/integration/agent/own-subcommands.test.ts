@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { lastValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { loopbackName } from '../../support/machine/host.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -25,9 +25,9 @@ function run(agent: FolkmootAgent, line: string) {
 
 describe.concurrent('the registry on the command line', () => {
   it('offers a service, shows it at another agent as it comes and goes, and resolves it', async () => {
-    await using crew = new Crew();
-    const a = crew.add(await startFolkmootAgent({ name: 'a', flags: ['-registry'] }));
-    const b = crew.add(
+    await using resources = new Resources();
+    const a = resources.add(await startFolkmootAgent({ name: 'a', flags: ['-registry'] }));
+    const b = resources.add(
       await startFolkmootAgent({ name: 'b', flags: ['-registry', `-join=${a.address}`] }),
     );
     const watching = begin(b, 'watch api');
@@ -140,9 +140,9 @@ it('an agent reports what it refused by reason, beside the statistics of Serf’
 
 describe.concurrent('an agent’s view of other members', () => {
   it('explains a member’s status, and fails for an unknown member', async () => {
-    await using crew = new Crew();
-    const a = crew.add(await startFolkmootAgent({ name: 'a' }));
-    crew.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${a.address}`] }));
+    await using resources = new Resources();
+    const a = resources.add(await startFolkmootAgent({ name: 'a' }));
+    resources.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${a.address}`] }));
     // It may have answered the one that joined before it took in what that one said.
     await waitFor(async () => (await run(a, 'why b')).out.startsWith('b is alive, as a sees it'), {
       describe: 'a knows b',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
@@ -51,11 +51,11 @@ describe.concurrent('a reload', () => {
   });
 
   it('runs new scripts for the events that come after it', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const seen = join(folder, 'seen');
     const record = (text: string) => `user=echo ${text} $SERF_USER_EVENT >> ${seen}`;
-    const agent = crew.add(
+    const agent = resources.add(
       await startFolkmootAgent({ config: { event_handlers: [record('old')] } }),
     );
     const said = async (line: string): Promise<void> => {
@@ -75,8 +75,8 @@ describe.concurrent('a reload', () => {
   });
 
   it('follows the checks of services, and the scripts that they run', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const runs = join(folder, 'runs');
     const script = (name: string, exit: number) => ({
       script: ['/bin/sh', '-c', `echo ${name} >> ${runs}; exit ${exit}`],
@@ -86,7 +86,7 @@ describe.concurrent('a reload', () => {
       zone: 'z1',
       services: [{ service: 'web', port: 80, checks }],
     });
-    const agent = crew.add(await startFolkmootAgent({ config: web(script('good', 0)) }));
+    const agent = resources.add(await startFolkmootAgent({ config: web(script('good', 0)) }));
     const isHealthy = (wanted: string) =>
       waitFor(async () => (await health(agent, 'web')).join() === wanted, {
         describe: `web is ${wanted}`,

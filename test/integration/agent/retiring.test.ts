@@ -3,15 +3,15 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 
 it('an agent that is forced to leave right after SIGTERM ends as left, not as failed', async () => {
-  await using crew = new Crew();
-  const first = crew.add(await startFolkmootAgent());
+  await using resources = new Resources();
+  const first = resources.add(await startFolkmootAgent());
   const join = async () =>
-    crew.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
+    resources.add(await startFolkmootAgent({ flags: [`-join=${first.address}`] }));
   const [witness, ...retired] = await Promise.all([join(), join(), join()]);
   const all = [first, witness, ...retired];
   await allSee(all, aliveView(all));

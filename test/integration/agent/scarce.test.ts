@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
 import type { Examination } from '../../../src/diagnostics/doctor/examination.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasProc } from '../../support/machine/host.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -35,8 +35,8 @@ async function warnings(agent: FolkmootAgent, check: string): Promise<string> {
 
 describe.concurrent('an agent', () => {
   it('serves and reports failures while its disk is stuck, and confirms changes only afterwards', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const [gate, keyring] = [join(folder, 'gate'), join(folder, 'keyring')];
     const [first, second] = [1, 2].map(() => randomBytes(16).toString('base64'));
     await writeFile(keyring, JSON.stringify([first]));
@@ -46,7 +46,7 @@ describe.concurrent('an agent', () => {
       config: { ...files, http_addr: http, dns_addr: dns },
       environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
     });
-    crew.add(agent);
+    resources.add(agent);
     const put = (path: string, body = {}): Promise<unknown> =>
       fetch(`http://${http}/v1/agent/${path}`, { method: 'PUT', body: JSON.stringify(body) });
     const resolver = new Resolver();
@@ -78,14 +78,14 @@ describe.concurrent('an agent', () => {
   });
 
   it('confirms heartbeats while its disk is stuck, but no repeat of a change that is not stored', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const [gate, http] = [join(folder, 'gate'), await freeAddress()];
     const agent = await startFolkmootAgent({
       config: { data_dir: folder, http_addr: http },
       environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
     });
-    crew.add(agent);
+    resources.add(agent);
     const put = async (path: string, body = {}): Promise<void> => {
       const request = { method: 'PUT', body: JSON.stringify(body) };
       expect((await fetch(`http://${http}/v1/agent/${path}`, request)).status).toBe(200);
@@ -115,14 +115,14 @@ describe.concurrent('an agent', () => {
   });
 
   it('confirms no repeat of a critical report while its disk is stuck, but that of a passing one', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const [gate, http] = [join(folder, 'gate'), await freeAddress()];
     const agent = await startFolkmootAgent({
       config: { data_dir: folder, http_addr: http },
       environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
     });
-    crew.add(agent);
+    resources.add(agent);
     const put = async (path: string, body = {}): Promise<void> => {
       const request = { method: 'PUT', body: JSON.stringify(body) };
       expect((await fetch(`http://${http}/v1/agent/${path}`, request)).status).toBe(200);
@@ -149,8 +149,8 @@ describe.concurrent('an agent', () => {
   });
 
   it('keeps running when the reader of its log has ended', async () => {
-    await using crew = new Crew();
-    const agent = crew.add(await startFolkmootAgent());
+    await using resources = new Resources();
+    const agent = resources.add(await startFolkmootAgent());
     agent.child.process.stdout?.destroy();
     await waitFor(async () => (await warnings(agent, 'resources')).includes('log lines are lost'));
     await agent.rpc((client) => client.leave());
@@ -158,14 +158,14 @@ describe.concurrent('an agent', () => {
   });
 
   it('ends although nobody reads its log any more', async () => {
-    await using crew = new Crew();
-    const pipe = join(crew.add(temporaryFolder()).path, 'log');
+    await using resources = new Resources();
+    const pipe = join(resources.add(temporaryFolder()).path, 'log');
     execFileSync('mkfifo', [pipe]);
     // The test holds the other end of the pipe, which is full from the start.
-    const held = crew.add(await open(pipe, constants.O_RDWR | constants.O_NONBLOCK));
+    const held = resources.add(await open(pipe, constants.O_RDWR | constants.O_NONBLOCK));
     await expect(held.writeFile(Buffer.alloc(2 ** 22))).rejects.toThrow('EAGAIN');
     const prefix = shell(`exec "$@" >'${pipe}'`);
-    const agent = crew.add(await launchFolkmootAgent({ prefix }));
+    const agent = resources.add(await launchFolkmootAgent({ prefix }));
     await waitFor(() => agent.view().catch(() => undefined));
     agent.signal('SIGTERM');
     expect(await agent.exitCode()).toBe(1);
@@ -175,10 +175,10 @@ describe.concurrent('an agent', () => {
   it.runIf(hasProc)(
     'keeps descriptors for its clients while checks hang, and says once what it refuses',
     async () => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       const silent = createServer((socket) => socket.on('error', () => undefined).resume());
       await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
-      crew.add({ [Symbol.asyncDispose]: async () => void silent.close() });
+      resources.add({ [Symbol.asyncDispose]: async () => void silent.close() });
       const { port } = silent.address() as AddressInfo;
       const checks = Array.from({ length: 5 }, () => ({
         http: '/',
@@ -187,7 +187,7 @@ describe.concurrent('an agent', () => {
       }));
       const services = Array.from({ length: 30 }, (_, at) => ({ service: `s${at}`, port, checks }));
       const prefix = shell('ulimit -n 128; exec "$@"');
-      const agent = crew.add(await startFolkmootAgent({ prefix, config: { services } }));
+      const agent = resources.add(await startFolkmootAgent({ prefix, config: { services } }));
       await agent.says('health checks run late');
       expect(await warnings(agent, 'resources')).toContain('health checks run late');
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasProc } from '../../support/machine/host.ts';
 import { launchFolkmootAgent, startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -38,10 +38,10 @@ describe.concurrent('an agent that is starting', () => {
   });
 
   it('ends on a SIGINT that arrives while it reads its configuration', async () => {
-    await using crew = new Crew();
-    const pipe = join(crew.add(temporaryFolder()).path, 'config');
+    await using resources = new Resources();
+    const pipe = join(resources.add(temporaryFolder()).path, 'config');
     execFileSync('mkfifo', [pipe]);
-    const agent = crew.add(await launchFolkmootAgent({ flags: [`-config-file=${pipe}`] }));
+    const agent = resources.add(await launchFolkmootAgent({ flags: [`-config-file=${pipe}`] }));
     // Opening a pipe for writing waits for its reader.
     const writer = await open(pipe, 'w');
     agent.signal('SIGINT');
@@ -52,14 +52,16 @@ describe.concurrent('an agent that is starting', () => {
   });
 
   it('tells systemd that it is ready only when it knows its cluster', async () => {
-    await using crew = new Crew();
-    const folder = crew.add(temporaryFolder()).path;
+    await using resources = new Resources();
+    const folder = resources.add(temporaryFolder()).path;
     const told = join(folder, 'told');
     const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >'${told}'\n`;
     await writeFile(join(folder, 'systemd-notify'), script, { mode: 0o755 });
     const environment = { NOTIFY_SOCKET: '@unit', PATH: `${folder}:${process.env['PATH']}` };
-    const agent = crew.add(await startFolkmootAgent({ environment, flags: ['-min-members=2'] }));
-    const other = crew.add(await startFolkmootAgent());
+    const agent = resources.add(
+      await startFolkmootAgent({ environment, flags: ['-min-members=2'] }),
+    );
+    const other = resources.add(await startFolkmootAgent());
     expect(existsSync(told)).toBe(false);
     await other.rpc((client) => client.join([agent.address]));
     expect(await waitFor(() => readFile(told, 'utf8').catch(() => ''))).toBe('@unit --ready\n');

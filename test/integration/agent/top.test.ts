@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { hasTerminals } from '../../support/machine/host.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
@@ -10,17 +10,17 @@ import { folkmoot, Session } from '../../support/commands/session.ts';
 
 const leaveScreen = '\u001B[?1049l';
 
-const crew = new Crew();
+const resources = new Resources();
 let agent: FolkmootAgent;
 let other: FolkmootAgent;
 
 beforeAll(async () => {
   const config = { services: [{ service: 'web', port: 80, checks: [{ ttlMs: 60_000 }] }] };
-  agent = crew.add(await startFolkmootAgent({ name: 'a', config }));
-  other = crew.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${agent.address}`] }));
+  agent = resources.add(await startFolkmootAgent({ name: 'a', config }));
+  other = resources.add(await startFolkmootAgent({ name: 'b', flags: [`-join=${agent.address}`] }));
 });
 
-afterAll(() => crew[Symbol.asyncDispose]());
+afterAll(() => resources[Symbol.asyncDispose]());
 
 const open = (line: string, isOnTerminal = true): Session =>
   new Session(line, { FOLKMOOT_RPC_ADDR: agent.rpcAddress }, isOnTerminal);

@@ -17,7 +17,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
 
@@ -28,20 +28,23 @@ interface Offerer {
   readonly registry: Registry;
 }
 
-async function offerer(crew: Crew, name: string, join?: FolkmootNode): Promise<Offerer> {
-  const node = crew.add(await embed(name));
+async function offerer(resources: Resources, name: string, join?: FolkmootNode): Promise<Offerer> {
+  const node = resources.add(await embed(name));
   const registry = await createRegistry(node);
   if (join !== undefined) await node.join([at(join)]);
   return { node, registry };
 }
 
 /** A log server: it says its name, and counts what was written. */
-async function logServer(crew: Crew, { node, registry }: Offerer): Promise<FastifyInstance> {
+async function logServer(
+  resources: Resources,
+  { node, registry }: Offerer,
+): Promise<FastifyInstance> {
   const server = Fastify();
   const check = { intervalMs: 2_000, timeoutMs: 2_000, rise: 1, fall: 3 };
   server.register(folkmoot, { registry, service: 'log', check, drainGraceMs: 100 });
   server.get('/', async () => node.name);
-  crew.add(server);
+  resources.add(server);
   await server.listen({ host: '127.0.0.1', port: 0 });
   await server.folkmoot.get('log')?.registered;
   return server;
@@ -49,12 +52,15 @@ async function logServer(crew: Crew, { node, registry }: Offerer): Promise<Fasti
 
 describe('services of real nodes', () => {
   it('are found by fetch, and no request fails when one instance dies and another stops', async () => {
-    await using crew = new Crew();
-    const seer = await offerer(crew, 'seer');
-    const [a, b] = [await offerer(crew, 'a', seer.node), await offerer(crew, 'b', seer.node)];
-    const servers = [await logServer(crew, a), await logServer(crew, b)];
+    await using resources = new Resources();
+    const seer = await offerer(resources, 'seer');
+    const [a, b] = [
+      await offerer(resources, 'a', seer.node),
+      await offerer(resources, 'b', seer.node),
+    ];
+    const servers = [await logServer(resources, a), await logServer(resources, b)];
     const dispatcher = registryDispatcher(seer.registry, { strategy: 'round-robin' });
-    crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+    resources.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
     const ask = async (): Promise<string> => (await fetch(url, { dispatcher })).text();
     const namesSaid = async (): Promise<string> => {
       const names: string[] = [];
@@ -65,7 +71,7 @@ describe('services of real nodes', () => {
     await seer.registry.waitFor('log', { min: 2 });
     expect(await namesSaid()).toBe('a,b');
     const keyed = registryDispatcher(seer.registry, { rendezvousKey: { header: 'x-tenant' } });
-    crew.add({ [Symbol.asyncDispose]: () => keyed.destroy() });
+    resources.add({ [Symbol.asyncDispose]: () => keyed.destroy() });
     const placed = async (headers: Record<string, string>): Promise<string> =>
       (await fetch(url, { dispatcher: keyed, headers })).text();
     const first = await placed({ 'x-tenant': 'one' });
@@ -86,8 +92,8 @@ describe('services of real nodes', () => {
       describe: 'the dead one is not resolved any more',
     });
 
-    const c = await offerer(crew, 'c', seer.node);
-    await logServer(crew, c);
+    const c = await offerer(resources, 'c', seer.node);
+    await logServer(resources, c);
     await waitFor(async () => (await namesSaid()) === 'b,c', { describe: 'the new one is asked' });
 
     // `b` ends as it should, under load.
@@ -106,11 +112,11 @@ describe('services of real nodes', () => {
   });
 
   it('are found by node:http, and turn critical when their health function says so', async () => {
-    await using crew = new Crew();
-    const seer = await offerer(crew, 'seer');
-    const a = await offerer(crew, 'a', seer.node);
+    await using resources = new Resources();
+    const seer = await offerer(resources, 'seer');
+    const a = await offerer(resources, 'a', seer.node);
     let isWell = true;
-    const server = crew.add(Fastify());
+    const server = resources.add(Fastify());
     const check = { intervalMs: 500, timeoutMs: 500, rise: 1, fall: 2 };
     const health = (): boolean => isWell;
     server.register(folkmoot, { registry: a.registry, service: 'log', check, health });
@@ -120,7 +126,7 @@ describe('services of real nodes', () => {
 
     // It waits for a service that is registered a moment later.
     const waiting = registryDispatcher(seer.registry, { waitMs: 30_000, zone: 'here' });
-    crew.add({ [Symbol.asyncDispose]: () => waiting.destroy() });
+    resources.add({ [Symbol.asyncDispose]: () => waiting.destroy() });
     const late = fetch('http://late.service.folkmoot/', { dispatcher: waiting });
     const { port, address } = seer.registry.pick('log') ?? { port: 0, address: '' };
     await a.registry.register({ service: 'late', port, address, zone: 'here' });
@@ -141,8 +147,8 @@ describe('services of real nodes', () => {
   });
 
   it('are found by gRPC clients, which follow them', async () => {
-    await using crew = new Crew();
-    const seer = await offerer(crew, 'seer');
+    await using resources = new Resources();
+    const seer = await offerer(resources, 'seer');
     registerResolver(seer.registry);
     const client = new Client('folkmoot:///log', credentials.createInsecure());
     const [toBytes, toText] = [(said: string) => Buffer.from(said), String];
@@ -156,7 +162,7 @@ describe('services of real nodes', () => {
       });
     const kill = new Map<string, () => void>();
     for (const name of ['a', 'b']) {
-      const { registry } = await offerer(crew, name, seer.node);
+      const { registry } = await offerer(resources, name, seer.node);
       const server = new Server();
       const who = {
         path: '/Log/Who',

@@ -7,17 +7,17 @@ import { formatAddress } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { listening } from '../../support/network/listening.ts';
 import { embed } from '../../support/nodes/embedded.ts';
 
-const crew = new Crew();
+const resources = new Resources();
 let api = '';
 let strictApi = '';
 
 beforeAll(async () => {
-  const node = crew.add(await embed('a'));
+  const node = resources.add(await embed('a'));
   const urlOf = async (emptyKv: boolean) => {
     const { address } = await serveConsulHttp(node, { listen: '127.0.0.1:0', emptyKv });
     return `http://${formatAddress(address)}/v1`;
@@ -27,7 +27,7 @@ beforeAll(async () => {
   await waitFor(async () => (await ask('health/service/db')).text.includes('own-db'));
 });
 
-afterAll(() => crew[Symbol.asyncDispose]());
+afterAll(() => resources[Symbol.asyncDispose]());
 
 async function ask(path: string, init?: RequestInit) {
   const response = await fetch(`${api}/${path}`, init);

@@ -4,23 +4,23 @@
 import { Resolver } from 'node:dns/promises';
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startHttpAgent } from '../../support/agents/http-agent.ts';
 import type { HttpAgent } from '../../support/agents/http-agent.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
-const crew = new Crew();
+const resources = new Resources();
 const resolver = new Resolver();
 let owner: HttpAgent;
 let other: HttpAgent;
 
 beforeAll(async () => {
-  owner = crew.add(await startHttpAgent({ name: 'Web-1' }));
-  other = crew.add(await startHttpAgent({ name: 'other', seed: owner }));
+  owner = resources.add(await startHttpAgent({ name: 'Web-1' }));
+  other = resources.add(await startHttpAgent({ name: 'other', seed: owner }));
   resolver.setServers([`127.0.0.1:${other.dnsPort}`]);
 });
 
-afterAll(() => crew[Symbol.asyncDispose]());
+afterAll(() => resources[Symbol.asyncDispose]());
 
 async function put(path: string, body?: object): Promise<void> {
   const url = `http://127.0.0.1:${owner.httpPort}/v1/agent/${path}`;

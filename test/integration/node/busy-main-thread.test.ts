@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
 import type { BusyWork } from '../../support/nodes/folkmoot-host.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
@@ -13,9 +13,9 @@ const works: readonly BusyWork[] = ['loop', 'garbage', 'heap snapshot'];
 const busyMs = 5_000;
 
 it.concurrent.each(works)('nobody suspects a node whose main thread is busy: %s', async (work) => {
-  await using crew = new Crew();
-  const watcher = crew.add(await startHostedNode({ name: 'watcher' }));
-  const subject = crew.add(await startHostedNode({ name: 'subject' }));
+  await using resources = new Resources();
+  const watcher = resources.add(await startHostedNode({ name: 'watcher' }));
+  const subject = resources.add(await startHostedNode({ name: 'subject' }));
   await subject.join(watcher.address);
   await allSee([watcher, subject], aliveView([watcher, subject]));
   const { probes } = await watcher.stats();

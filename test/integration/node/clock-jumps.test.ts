@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startHost } from '../../support/nodes/folkmoot-host.ts';
 import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
@@ -13,10 +13,10 @@ const hourMs = 3_600_000;
 const jumps = [hourMs, -400 * 24 * hourMs, 400 * 24 * hourMs, 0];
 
 it('members whose clocks jump suspect nobody, forget nobody, and still see who dies', async () => {
-  await using crew = new Crew();
+  await using resources = new Resources();
   const nodes: HostedNode[] = [];
   for (const name of ['a', 'b', 'c', 'd']) {
-    const host = crew.add(await startHost({ hasOwnClock: true }));
+    const host = resources.add(await startHost({ hasOwnClock: true }));
     // A failed member is forgotten after a minute, not after what a clock says.
     const limits = { reconnectTimeoutMs: 60_000, reapIntervalMs: 200, reconnectIntervalMs: 500 };
     const node = await host.createNode({ name, limits });

@@ -6,7 +6,7 @@ import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
 import { MemoryNetwork } from '../../support/fakes/memory-transport.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import {
@@ -45,10 +45,12 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
 
   // Go: TestMemberlist_Join_IPv6
   it('three nodes know each other in any order of joins, over IPv6 too', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const nodes: FolkmootNode[] = [];
     for (const name of ['a', 'b', 'c']) {
-      nodes.push(crew.add(await embed(name, { runtime, bind: '[::1]:0', tags: { is: name } })));
+      nodes.push(
+        resources.add(await embed(name, { runtime, bind: '[::1]:0', tags: { is: name } })),
+      );
     }
     const [a, b, c] = nodes as [FolkmootNode, FolkmootNode, FolkmootNode];
     await b.join([at(a)]);

@@ -4,7 +4,7 @@
 import type { NameConflict } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { blockFor } from '../../support/faults/busy.ts';
@@ -12,9 +12,9 @@ import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts'
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('a merge delegate vetoes a join, with its reason', async () => {
-    await using crew = new Crew();
-    const a = crew.add(await embed('a', { runtime, tags: { cluster: 'blue' } }));
-    const b = crew.add(
+    await using resources = new Resources();
+    const a = resources.add(await embed('a', { runtime, tags: { cluster: 'blue' } }));
+    const b = resources.add(
       await embed('b', {
         runtime,
         tags: { cluster: 'green' },
@@ -40,9 +40,9 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('an alive delegate keeps members out, and lets the others in', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const asked: string[] = [];
-    const picky = crew.add(
+    const picky = resources.add(
       await embed('picky', {
         runtime,
         delegates: {
@@ -53,8 +53,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
         },
       }),
     );
-    const good = crew.add(await embed('good', { runtime }));
-    const unwanted = crew.add(await embed('unwanted', { runtime }));
+    const good = resources.add(await embed('good', { runtime }));
+    const unwanted = resources.add(await embed('unwanted', { runtime }));
     await good.join([at(picky)]);
     await unwanted.join([at(good)]);
     await waitFor(() => asked.includes('unwanted'), { describe: 'it was asked about' });
@@ -63,8 +63,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('a failed member is reaped after the timeout that the delegate returns', async () => {
-    await using crew = new Crew();
-    const a = crew.add(
+    await using resources = new Resources();
+    const a = resources.add(
       await embed('a', {
         runtime,
         limits: { reapIntervalMs: 200 },
@@ -74,8 +74,10 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
         },
       }),
     );
-    const kept = crew.add(await embed('kept', { runtime }));
-    const ephemeral = crew.add(await embed('ephemeral', { runtime, tags: { kind: 'ephemeral' } }));
+    const kept = resources.add(await embed('kept', { runtime }));
+    const ephemeral = resources.add(
+      await embed('ephemeral', { runtime, tags: { kind: 'ephemeral' } }),
+    );
     await kept.join([at(a)]);
     await ephemeral.join([at(a)]);
     await allSee(observers(a), aliveView(observers(a, kept, ephemeral)));
@@ -92,7 +94,7 @@ describe('a delegate whose thread is blocked', () => {
   ] as const)(
     'does not hold up the protocol: %s holds after the deadline',
     async (onTimeout, status) => {
-      await using crew = new Crew();
+      await using resources = new Resources();
       let wasAsked = false;
       const alive = (): boolean => {
         wasAsked = true;
@@ -100,8 +102,8 @@ describe('a delegate whose thread is blocked', () => {
         return onTimeout === 'refuse';
       };
       const delegates = { alive, timeoutMs: 300, onTimeout };
-      const a = crew.add(await embed('a', { runtime: 'worker', delegates }));
-      const b = crew.add(await embed('b', { runtime: 'worker' }));
+      const a = resources.add(await embed('a', { runtime: 'worker', delegates }));
+      const b = resources.add(await embed('b', { runtime: 'worker' }));
       await b.join([at(a)]);
       // The join is answered before the delegate is asked.
       await waitFor(() => wasAsked);
@@ -113,13 +115,13 @@ describe('a delegate whose thread is blocked', () => {
 
 describe('two nodes of one name', () => {
   it('are reported to every node that sees both', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const told: NameConflict[] = [];
     const nameConflict = (conflict: NameConflict): void => void told.push(conflict);
-    const a = crew.add(await embed('a', { delegates: { nameConflict } }));
-    const first = crew.add(await embed('twin'));
-    const second = crew.add(await embed('twin'));
-    const voter = crew.add(await embed('voter'));
+    const a = resources.add(await embed('a', { delegates: { nameConflict } }));
+    const first = resources.add(await embed('twin'));
+    const second = resources.add(await embed('twin'));
+    const voter = resources.add(await embed('voter'));
     await first.join([at(a)]);
     await voter.join([at(a)]);
     await allSee(observers(a, voter), aliveView(observers(a, first, voter)));

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { errorOf, startHostedNode } from '../../support/nodes/folkmoot-host.ts';
 import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
@@ -19,8 +19,8 @@ const connections = 200;
 
 describe('a node whose process may open few files', () => {
   it('reserves descriptors during a flood of connections, counts the refused ones, and lets members join', async () => {
-    await using crew = new Crew();
-    const { poor, rich } = await poorAndRich(crew);
+    await using resources = new Resources();
+    const { poor, rich } = await poorAndRich(resources);
     const strangers = Array.from({ length: connections }, () => stranger(poor.port));
     await waitFor(async () => (await poor.stats()).acceptErrors > 0, {
       describe: 'connections are turned away, and counted',
@@ -28,12 +28,12 @@ describe('a node whose process may open few files', () => {
     expect((await poor.join(rich.address)).joined).toHaveLength(1);
     await staysMember(poor, rich);
     for (const socket of strangers) socket.destroy();
-    await letsIn(crew, [poor, rich]);
+    await letsIn(resources, [poor, rich]);
   });
 
   it('stays a member without any free descriptor, and resumes exchanges when some are free', async () => {
-    await using crew = new Crew();
-    const { poor, rich } = await poorAndRich(crew);
+    await using resources = new Resources();
+    const { poor, rich } = await poorAndRich(resources);
     expect(await poor.host.order('takeDescriptors', '')).toBe('EMFILE');
     const refused = await errorOf(poor.join(rich.address));
     expect(refused.code).toBe('ERR_JOIN');
@@ -45,16 +45,16 @@ describe('a node whose process may open few files', () => {
     await staysMember(poor, rich);
     for (const socket of strangers) socket.destroy();
     await poor.host.order('returnDescriptors', '');
-    await letsIn(crew, [poor, rich]);
+    await letsIn(resources, [poor, rich]);
   });
 });
 
-async function poorAndRich(crew: Crew): Promise<{ poor: HostedNode; rich: HostedNode }> {
+async function poorAndRich(resources: Resources): Promise<{ poor: HostedNode; rich: HostedNode }> {
   const limit = ['sh', '-c', `ulimit -n ${descriptors}; exec "$@"`, 'sh'];
   // `lan` keeps silent streams for long enough. A push/pull would free a descriptor when it ends.
   const profile = { ...profiles.lan, pushPullIntervalMs: 0 };
-  const poor = crew.add(await startHostedNode({ name: 'poor', profile }, { prefix: limit }));
-  const rich = crew.add(await startHostedNode({ name: 'rich', profile }));
+  const poor = resources.add(await startHostedNode({ name: 'poor', profile }, { prefix: limit }));
+  const rich = resources.add(await startHostedNode({ name: 'rich', profile }));
   const sockets = () => poor.host.order('countSockets', '', descriptors);
   const before = Number(await sockets());
   await rich.join(poor.address);
@@ -81,8 +81,11 @@ async function staysMember(poor: HostedNode, rich: HostedNode): Promise<void> {
   expect(await rich.suspicions()).toEqual([]);
 }
 
-async function letsIn(crew: Crew, [poor, rich]: readonly [HostedNode, HostedNode]): Promise<void> {
-  const late = crew.add(await startHostedNode({ name: 'late', profile: 'lan' }));
+async function letsIn(
+  resources: Resources,
+  [poor, rich]: readonly [HostedNode, HostedNode],
+): Promise<void> {
+  const late = resources.add(await startHostedNode({ name: 'late', profile: 'lan' }));
   await waitFor(async () => (await late.join(poor.address)).joined.length === 1, {
     describe: 'poor lets a member join',
   });

@@ -4,7 +4,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { coalesceEvents, defineEvent } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts';
@@ -26,9 +26,13 @@ function heardEvents(node: FolkmootNode): readonly string[] {
   return lines;
 }
 
-async function cluster(crew: Crew, names: readonly string[], runtime: (typeof runtimes)[number]) {
+async function cluster(
+  resources: Resources,
+  names: readonly string[],
+  runtime: (typeof runtimes)[number],
+) {
   const nodes: FolkmootNode[] = [];
-  for (const name of names) nodes.push(crew.add(await embed(name, { runtime })));
+  for (const name of names) nodes.push(resources.add(await embed(name, { runtime })));
   const [first, ...others] = nodes as [FolkmootNode, ...FolkmootNode[]];
   for (const node of others) await node.join([at(first)]);
   await allSee(observers(...nodes), aliveView(observers(...nodes)));
@@ -36,8 +40,8 @@ async function cluster(crew: Crew, names: readonly string[], runtime: (typeof ru
 }
 
 it('the inline runtime gives the sender of a Buffer a Buffer', async () => {
-  await using crew = new Crew();
-  const node = crew.add(await embed('a', { runtime: 'inline' }));
+  await using resources = new Resources();
+  const node = resources.add(await embed('a', { runtime: 'inline' }));
   const texts: string[] = [];
   node.event$.subscribe(({ payload }) => texts.push(payload.toString()));
   await node.emit('first', Buffer.from('text'));
@@ -46,10 +50,10 @@ it('the inline runtime gives the sender of a Buffer a Buffer', async () => {
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('an event from before ready() has one time, also if its sender stops at once', async () => {
-    await using crew = new Crew();
-    const a = crew.add(await embed('a', { runtime }));
+    await using resources = new Resources();
+    const a = resources.add(await embed('a', { runtime }));
     for (const name of ['one', 'two']) await a.emit(name);
-    const b = crew.add(await embed('b', { runtime, seeds: [at(a)] }));
+    const b = resources.add(await embed('b', { runtime, seeds: [at(a)] }));
     const times: number[] = [];
     for (const node of [a, b]) node.on('early').subscribe(({ time }) => times.push(time));
     const [{ time }] = await Promise.all([b.emit('early'), b.stop()]);
@@ -58,8 +62,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('an event is heard by everybody, its sender first, with its payload intact', async () => {
-    await using crew = new Crew();
-    const [a, b, c] = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const [a, b, c] = await cluster(resources, ['a', 'b', 'c'], runtime);
     const heard = [a, b, c].map(heardEvents);
     const { time } = await a.emit('first', 'ü☃');
     expect(heard[0]).toEqual(['first ü☃']);
@@ -72,8 +76,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   }); // TestSerf_eventsUser
 
   it('a payload is copied at the call, so the caller can reuse its buffer', async () => {
-    await using crew = new Crew();
-    const [a, b] = await cluster(crew, ['a', 'b'], runtime);
+    await using resources = new Resources();
+    const [a, b] = await cluster(resources, ['a', 'b'], runtime);
     const heard = [a, b].map(heardEvents);
     const sizes: number[] = [];
     a.event$.subscribe(({ payload }) => sizes.push(payload.buffer.byteLength));
@@ -93,8 +97,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('two hundred events from each side are heard once each, everywhere', async () => {
-    await using crew = new Crew();
-    const [a, b, c] = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const [a, b, c] = await cluster(resources, ['a', 'b', 'c'], runtime);
     const heard = [a, b, c].map(heardEvents);
     const sent: string[] = [];
     for (let count = 0; count < 200; count += 1) {
@@ -116,11 +120,11 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('a node that joins later gets the earlier events, unless it ignores them', async () => {
-    await using crew = new Crew();
-    const [a] = await cluster(crew, ['a', 'b'], runtime);
+    await using resources = new Resources();
+    const [a] = await cluster(resources, ['a', 'b'], runtime);
     for (let count = 1; count <= 5; count += 1) await a.emit('old', `${count}`);
-    const late = crew.add(await embed('late', { runtime }));
-    const fresh = crew.add(await embed('fresh', { runtime }));
+    const late = resources.add(await embed('late', { runtime }));
+    const fresh = resources.add(await embed('fresh', { runtime }));
     const [lateHeard, freshHeard] = [heardEvents(late), heardEvents(fresh)];
     await late.join([at(a)]);
     await fresh.join([at(a)], { ignoreOld: true });
@@ -135,8 +139,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
 
 describe('events of a definition', () => {
   it('are typed at both ends, and a foreign payload under that name is reported as invalid', async () => {
-    await using crew = new Crew();
-    const [a, b] = await cluster(crew, ['a', 'b'], 'worker');
+    await using resources = new Resources();
+    const [a, b] = await cluster(resources, ['a', 'b'], 'worker');
     const [heard, invalid]: [number[], string[]] = [[], []];
     b.on(deploy).subscribe(({ payload }) => heard.push(payload));
     b.invalid$.subscribe(({ name, error }) => invalid.push(`${name}: ${String(error)}`));
@@ -149,8 +153,8 @@ describe('events of a definition', () => {
   });
 
   it('can be coalesced', async () => {
-    await using crew = new Crew();
-    const [a, b] = await cluster(crew, ['a', 'b'], 'worker');
+    await using resources = new Resources();
+    const [a, b] = await cluster(resources, ['a', 'b'], 'worker');
     const heard: number[] = [];
     let count = 0;
     b.on(deploy).subscribe(() => (count += 1));

@@ -3,15 +3,15 @@
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, runtimes } from '../../support/nodes/embedded.ts';
 
 it.each(runtimes)('the %s runtime keeps the bytes of names and tags', async (runtime) => {
   const latin1 = 'caf\udce9';
-  await using crew = new Crew();
-  const a = crew.add(await embed('a', { runtime }));
-  const b = crew.add(await embed(latin1, { runtime: 'inline', tags: { place: latin1 } }));
+  await using resources = new Resources();
+  const a = resources.add(await embed('a', { runtime }));
+  const b = resources.add(await embed(latin1, { runtime: 'inline', tags: { place: latin1 } }));
   const heard: string[] = [];
   a.event$.subscribe(({ name }) => heard.push(name));
   await a.join([at(b)]);

@@ -10,7 +10,7 @@ import { inspect } from 'node:util';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { startTraffic } from '../../support/load/traffic.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
@@ -20,10 +20,10 @@ import { at, embed, observers } from '../../support/nodes/embedded.ts';
 const oldKey = Buffer.alloc(32, 1).toString('base64');
 const newKey = Buffer.alloc(16, 2).toString('base64');
 
-async function cluster(crew: Crew, ...options: readonly NodeOptions[]) {
+async function cluster(resources: Resources, ...options: readonly NodeOptions[]) {
   const nodes: FolkmootNode[] = [];
   for (const [index, each] of options.entries()) {
-    nodes.push(crew.add(await embed(`n${index}`, each)));
+    nodes.push(resources.add(await embed(`n${index}`, each)));
   }
   const [first, ...others] = nodes as [FolkmootNode, ...FolkmootNode[]];
   for (const node of others) await node.join([at(first)]);
@@ -34,11 +34,11 @@ async function cluster(crew: Crew, ...options: readonly NodeOptions[]) {
 describe('a rotation of keys', () => {
   it('under traffic loses no event and no member, and a restarted node has the new key', async () => {
     using folder = temporaryFolder();
-    await using crew = new Crew();
+    await using resources = new Resources();
     const files = [0, 1].map((index) => join(folder.path, `n${index}.json`)) as [string, string];
     for (const file of files) writeFileSync(file, JSON.stringify([oldKey]));
     const [a, b, c] = await cluster(
-      crew,
+      resources,
       { keyringFile: files[0] },
       { keyringFile: files[1], runtime: 'inline' },
       { encryptKey: oldKey },
@@ -89,11 +89,11 @@ describe('a rotation of keys', () => {
 describe('a change that a restart would undo', () => {
   it('is refused, until the caller states that the configurations are changed', async () => {
     using folder = temporaryFolder();
-    await using crew = new Crew();
+    await using resources = new Resources();
     const keyringFile = join(folder.path, 'keyring.json');
     writeFileSync(keyringFile, JSON.stringify([oldKey]));
     const spare = { encryptKey: oldKey, keys: [newKey] };
-    const [{ keys }] = await cluster(crew, { keyringFile }, spare, { encryptKey: oldKey });
+    const [{ keys }] = await cluster(resources, { keyringFile }, spare, { encryptKey: oldKey });
     const refusal = (text: RegExp) => ({ code: 'ERR_KEYS', message: expect.stringMatching(text) });
     await expect(keys.use(newKey, { configured: true })).rejects.toMatchObject(
       refusal(/^2\/3 members lack/),
@@ -119,8 +119,12 @@ describe('a change that a restart would undo', () => {
 
 describe('a list of keys', () => {
   it('counts on how many members each is installed, and which is primary', async () => {
-    await using crew = new Crew();
-    const [a] = await cluster(crew, { encryptKey: oldKey, keys: [newKey] }, { encryptKey: oldKey });
+    await using resources = new Resources();
+    const [a] = await cluster(
+      resources,
+      { encryptKey: oldKey, keys: [newKey] },
+      { encryptKey: oldKey },
+    );
     expect(await a.keys.list()).toMatchObject({
       keys: new Map([
         [oldKey, 2],
@@ -131,9 +135,9 @@ describe('a list of keys', () => {
   }); // TestSerf_ListKeys
 
   it('that does not fit into an answer is reported as a failure', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const keys = Array.from({ length: 40 }, (_, at_) => Buffer.alloc(32, at_ + 10));
-    const [a] = await cluster(crew, { encryptKey: oldKey, keys }, { encryptKey: oldKey });
+    const [a] = await cluster(resources, { encryptKey: oldKey, keys }, { encryptKey: oldKey });
     const error = await a.keys.list().catch((reason: unknown) => reason);
     expect(error).toMatchObject({ code: 'ERR_KEYS', details: { truncated: ['n0'], errors: 0 } });
     const partial = await a.keys.list({ allowPartial: true });
@@ -147,8 +151,8 @@ describe('a list of keys', () => {
 
 describe('a key operation that does not succeed everywhere', () => {
   it('says who refused it, and why, in the words of Serf', async () => {
-    await using crew = new Crew();
-    const [a] = await cluster(crew, { encryptKey: oldKey }, { encryptKey: oldKey });
+    await using resources = new Resources();
+    const [a] = await cluster(resources, { encryptKey: oldKey }, { encryptKey: oldKey });
     await expect(a.keys.use(newKey)).rejects.toMatchObject({
       code: 'ERR_KEYS',
       message: expect.stringContaining('n1: requested key is not in the keyring') as string,
@@ -165,10 +169,10 @@ describe('a key operation that does not succeed everywhere', () => {
   });
 
   it('says who stayed silent', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     // With a tether, n1 could have failed before it is asked.
     const options = { encryptKey: oldKey, profile: 'lan', limits: { tethers: false } } as const;
-    const [a, b] = await cluster(crew, options, options);
+    const [a, b] = await cluster(resources, options, options);
     await b.shutdown();
     await expect(a.keys.install(newKey)).rejects.toMatchObject({
       code: 'ERR_KEYS',

@@ -3,7 +3,7 @@
 
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
 import type {
   HostedNode,
@@ -18,9 +18,11 @@ const suspicionMsMin = 4_000;
 
 describe('a process that dies', () => {
   it('is reported as failed by all nodes before a suspicion could time out', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     // No suspicion ends within this test.
-    const nodes = await startCluster(crew, 8, { profile: { ...profiles.lan, suspicionMult: 60 } });
+    const nodes = await startCluster(resources, 8, {
+      profile: { ...profiles.lan, suspicionMult: 60 },
+    });
     const [victim, ...others] = nodes as [HostedNode, ...HostedNode[]];
     await victim.host.kill();
     await Promise.all(others.map((other) => failureOf(other, victim.name)));
@@ -29,8 +31,8 @@ describe('a process that dies', () => {
   });
 
   it('is detected only by suspicion if tethers are turned off', async () => {
-    await using crew = new Crew();
-    const nodes = await startCluster(crew, 3, { limits: { tethers: false } });
+    await using resources = new Resources();
+    const nodes = await startCluster(resources, 3, { limits: { tethers: false } });
     const [victim, ...others] = nodes as [HostedNode, ...HostedNode[]];
     expect(await Promise.all(nodes.map(tethersOf))).toEqual([0, 0, 0]);
     const killedAt = Date.now();
@@ -45,8 +47,8 @@ describe('a process that lives', () => {
   it.each(['exit', 'throw'] as const)(
     'has not failed for anybody when it loses its thread (%s)',
     async (how) => {
-      await using crew = new Crew();
-      const nodes = await startCluster(crew, 4);
+      await using resources = new Resources();
+      const nodes = await startCluster(resources, 4);
       const [faulty, ...others] = nodes as [HostedNode, ...HostedNode[]];
       await faulty.host.killWorkers(how);
       await waitFor(async () => (await restartsOf(faulty)) === 1, {
@@ -62,8 +64,8 @@ describe('a process that lives', () => {
   );
 
   it('is neither suspected nor failed if its process ends after it has left', async () => {
-    await using crew = new Crew();
-    const nodes = await startCluster(crew, 3);
+    await using resources = new Resources();
+    const nodes = await startCluster(resources, 3);
     const [leaver, ...others] = nodes as [HostedNode, ...HostedNode[]];
     await leaver.leave();
     await leaver.host.kill();
@@ -76,14 +78,14 @@ describe('a process that lives', () => {
 });
 
 async function startCluster(
-  crew: Crew,
+  resources: Resources,
   count: number,
   options: Partial<HostedNodeOptions> = {},
 ): Promise<readonly HostedNode[]> {
   const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
   const nodes = await Promise.all(
     names.map(async (name) =>
-      crew.add(await startHostedNode({ profile: 'lan', ...options, name })),
+      resources.add(await startHostedNode({ profile: 'lan', ...options, name })),
     ),
   );
   const [first, ...others] = nodes as [HostedNode, ...HostedNode[]];

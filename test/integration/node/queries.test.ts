@@ -8,7 +8,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { defineQuery } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { blockFor } from '../../support/faults/busy.ts';
@@ -19,10 +19,14 @@ const sum = defineQuery('sum', {
   response: { decode: (payload) => Number(Buffer.from(payload).toString()) },
 });
 
-async function cluster(crew: Crew, roles: readonly string[], runtime: (typeof runtimes)[number]) {
+async function cluster(
+  resources: Resources,
+  roles: readonly string[],
+  runtime: (typeof runtimes)[number],
+) {
   const nodes: FolkmootNode[] = [];
   for (const [index, role] of roles.entries()) {
-    nodes.push(crew.add(await embed(`n${index}`, { runtime, tags: { role } })));
+    nodes.push(resources.add(await embed(`n${index}`, { runtime, tags: { role } })));
   }
   const [first, ...others] = nodes as [FolkmootNode, ...FolkmootNode[]];
   for (const node of others) await node.join([at(first)]);
@@ -37,8 +41,8 @@ async function namesOf(answers: AsyncIterable<{ readonly from: string }>): Promi
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('a query reaches all members, collects their answers, and ends when all have answered', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['web', 'web', 'db'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['web', 'web', 'db'], runtime);
     for (const node of nodes) {
       node.answer(sum, (numbers) => numbers.reduce((total, number) => total + number, 0));
     }
@@ -54,8 +58,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   }); // TestSerf_Query
 
   it('a query reaches only the members that match its filters', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['web', 'web-2', 'db'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['web', 'web-2', 'db'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
     const ask = (options: object) =>
       namesOf(nodes[0].query('who', '', { timeoutMs: 60_000, ...options }));
@@ -66,8 +70,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   }); // TestSerf_Query_Filter
 
   it('an answer that also arrives through a relay counts once', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['a', 'b', 'c'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
     const query = nodes[0].query('who', '', {
       relayFactor: 2,
@@ -80,8 +84,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   }); // TestSerf_Query_Deduplicate
 
   it('a query lists the members that did not answer before the timeout', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['a', 'b', 'c'], runtime);
     nodes[1].answer('who', () => undefined);
     nodes[2].answer('who', () => 'me');
     const query = nodes[0].query('who', '', { requestAck: true, timeoutMs: 5_000 });
@@ -95,8 +99,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('an answer that is too large is not sent, and a smaller one may be tried', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['a', 'b'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['a', 'b'], runtime);
     const refused: unknown[] = [];
     nodes[1].query$.subscribe((query) => {
       const tooLarge = query.respond(Buffer.alloc(2_000));
@@ -112,8 +116,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('a query ends when its loop is left, or its signal aborts', async () => {
-    await using crew = new Crew();
-    const nodes = await cluster(crew, ['a', 'b'], runtime);
+    await using resources = new Resources();
+    const nodes = await cluster(resources, ['a', 'b'], runtime);
     for (const node of nodes) node.answer('who', () => node.name);
     nodes[1].answer('silence', () => undefined);
     const query = nodes[0].query('who', '', { timeoutMs: 600_000 });

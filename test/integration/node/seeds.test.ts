@@ -8,7 +8,7 @@ import { metricsText } from 'folkmoot/metrics';
 import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { hasNamespaces } from '../../support/machine/peers.ts';
 import { freePort } from '../../support/machine/ports.ts';
@@ -115,19 +115,19 @@ describe.concurrent('an agent', () => {
   });
 
   it('names a provider that it lacks, joins by the other seeds, and has the doctor report on them', async () => {
-    await using crew = new Crew();
-    const seed = crew.add(await embed('seed'));
+    await using resources = new Resources();
+    const seed = resources.add(await embed('seed'));
     const config = {
       retry_join: ['provider=aws secret_access_key=hush', 'no address', `exec=echo ${at(seed)}`],
     };
-    const agent = crew.add(await startFolkmootAgent({ config }));
+    const agent = resources.add(await startFolkmootAgent({ config }));
     await agent.says('Join completed. Synced with 1 initial agents');
     expect(agent.text).toMatch(/\[ERR\].*no seed provider "aws".*exec=COMMAND/);
     expect(agent.text).toContain("'no address' is not a valid address");
     expect(agent.text).not.toContain('hush');
     const main = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
     const args = [main, 'doctor', `-rpc-addr=${agent.rpcAddress}`];
-    const doctor = crew.add(new Child({ command: process.execPath, args }));
+    const doctor = resources.add(new Child({ command: process.execPath, args }));
     await doctor.ended;
     expect(doctor.text()).toMatch(new RegExp(`^ok +seeds +exec=echo gives ${at(seed)}$`, 'm'));
   });
@@ -146,12 +146,12 @@ it('three nodes with snapshots that are killed one after the other find each oth
       snapshot: join(folder.path, `${index}`),
       seeds,
     });
-  await using crew = new Crew();
-  const first = crew.add(await start(0));
+  await using resources = new Resources();
+  const first = resources.add(await start(0));
   const before = [
     first,
-    crew.add(await start(1, [at(first)])),
-    crew.add(await start(2, [at(first)])),
+    resources.add(await start(1, [at(first)])),
+    resources.add(await start(2, [at(first)])),
   ];
   await waitFor(() => before.every(({ members }) => members.size === 3));
   for (const [index, node] of before.entries()) {
@@ -160,10 +160,10 @@ it('three nodes with snapshots that are killed one after the other find each oth
     await waitFor(() => rest.every(({ members }) => members.get(node.name)?.status === 'failed'));
   }
   // The last to stop starts first. Its file has failed members only.
-  const last = crew.add(await start(2));
+  const last = resources.add(await start(2));
   await last.ready();
   await rm(join(folder.path, '0'));
   await rm(join(folder.path, '1'));
-  const after = [last, crew.add(await start(0)), crew.add(await start(1))];
+  const after = [last, resources.add(await start(0)), resources.add(await start(1))];
   await waitFor(() => after.every(({ members }) => members.size === 3), { deadlineMs: 40_000 });
 });

@@ -14,7 +14,7 @@ import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -364,7 +364,7 @@ describe.concurrent('processes that share a node', () => {
 
 /** Creates the shared settings of one machine's processes, and a second member that watches them. */
 async function startHost(given: NodeOptions = {}) {
-  const crew = new Crew();
+  const resources = new Resources();
   const folder = makeFolder();
   const sharedSocket = join(folder, 'node.sock');
   const common = { profile: 'lan', ...given } as const;
@@ -379,7 +379,7 @@ async function startHost(given: NodeOptions = {}) {
   };
   const start = async (name: string, more: NodeOptions) => {
     const node = await embed(name, more);
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
     return node;
   };
   const outside = await start('outside', common);
@@ -392,7 +392,7 @@ async function startHost(given: NodeOptions = {}) {
     share: (more: NodeOptions = {}) => start('host', { ...options, ...more }),
     spawn: (workers = 0) => {
       const args = [program, JSON.stringify({ options, seed: at(outside), workers })];
-      return crew.add(new Child({ command: process.execPath, args, ipc: true }));
+      return resources.add(new Child({ command: process.execPath, args, ipc: true }));
     },
     /** Waits until the outside member sees `count` instances, and returns their process ids. */
     offering: (count: number) =>
@@ -401,7 +401,7 @@ async function startHost(given: NodeOptions = {}) {
         return registry.resolve('web').map(({ meta }) => Number(meta['pid']));
       }),
     [Symbol.asyncDispose]: async () => {
-      await crew[Symbol.asyncDispose]();
+      await resources[Symbol.asyncDispose]();
       await removeFolder(folder);
     },
   };

@@ -7,15 +7,15 @@ import { createServer } from 'node:net';
 
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startHostedNode } from '../../support/nodes/folkmoot-host.ts';
 import type { HostedNode } from '../../support/nodes/folkmoot-host.ts';
 import { aliveView, allSee, allSeeStatus } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 it('a node whose port was stolen for a moment comes back, and nobody saw it fail', async () => {
-  await using crew = new Crew();
-  const { watcher, subject } = await startPair(crew);
+  await using resources = new Resources();
+  const { watcher, subject } = await startPair(resources);
   const thief = await steal(subject);
   await waitFor(async () => JSON.stringify(await subject.log()).includes('EADDRINUSE'), {
     describe: 'it has found its port taken',
@@ -29,8 +29,8 @@ it('a node whose port was stolen for a moment comes back, and nobody saw it fail
 });
 
 it('a node whose port is not given back says so, and which port it was', async () => {
-  await using crew = new Crew();
-  const { watcher, subject } = await startPair(crew);
+  await using resources = new Resources();
+  const { watcher, subject } = await startPair(resources);
   const thief = await steal(subject);
   const reason = await subject.closed();
   expect(reason).toMatchObject({ kind: 'failed', error: { code: 'ERR_WORKER' } });
@@ -39,10 +39,12 @@ it('a node whose port is not given back says so, and which port it was', async (
   thief.close();
 });
 
-async function startPair(crew: Crew): Promise<{ watcher: HostedNode; subject: HostedNode }> {
+async function startPair(
+  resources: Resources,
+): Promise<{ watcher: HostedNode; subject: HostedNode }> {
   const profile = 'lan';
-  const watcher = crew.add(await startHostedNode({ name: 'watcher', profile }));
-  const subject = crew.add(await startHostedNode({ name: 'subject', profile }));
+  const watcher = resources.add(await startHostedNode({ name: 'watcher', profile }));
+  const subject = resources.add(await startHostedNode({ name: 'subject', profile }));
   await subject.join(watcher.address);
   await allSee([watcher, subject], aliveView([watcher, subject]));
   return { watcher, subject };

@@ -9,7 +9,7 @@ import { createRegistry, defineService } from 'folkmoot/registry';
 import type { ChangeSet, CheckStatus, Registry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { aliveView, allSee } from '../../support/agents/view.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, observers, runtimes } from '../../support/nodes/embedded.ts';
@@ -20,12 +20,12 @@ interface Server {
 }
 
 async function cluster(
-  crew: Crew,
+  resources: Resources,
   names: readonly string[],
   runtime: (typeof runtimes)[number],
 ): Promise<readonly [Server, Server, Server]> {
   const nodes: FolkmootNode[] = [];
-  for (const name of names) nodes.push(crew.add(await embed(name, { runtime })));
+  for (const name of names) nodes.push(resources.add(await embed(name, { runtime })));
   const [first, ...others] = nodes as [FolkmootNode, ...FolkmootNode[]];
   for (const node of others) await node.join([at(first)]);
   const servers: Server[] = [];
@@ -55,8 +55,8 @@ async function allResolve(
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('a service is registered, seen, changed, taken out, put back and deregistered everywhere', async () => {
-    await using crew = new Crew();
-    const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const servers = await cluster(resources, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;
     const changes: ChangeSet[] = [];
     b.registry.watch('log', { healthy: false }).subscribe((change) => changes.push(change));
@@ -113,8 +113,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('services of several nodes are balanced, get the same keys on all nodes, and are removed at a leave', async () => {
-    await using crew = new Crew();
-    const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const servers = await cluster(resources, ['a', 'b', 'c'], runtime);
     const [a, b, c] = servers;
     const definition = defineService('api');
     for (const { registry } of servers) await registry.register(definition, { port: 1 });
@@ -133,8 +133,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('function, TCP, TTL and event loop checks all run', async () => {
-    await using crew = new Crew();
-    const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const servers = await cluster(resources, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;
     const listener = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => {
@@ -197,8 +197,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('a service that stays critical for too long is deregistered, and its owner is notified', async () => {
-    await using crew = new Crew();
-    const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const servers = await cluster(resources, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;
     const expired: unknown[] = [];
     a.registry.expired$.subscribe((expiry) => expired.push(expiry));
@@ -217,8 +217,8 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   it('errors name the limit, and the services of others stay readable after a shutdown', async () => {
-    await using crew = new Crew();
-    const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
+    await using resources = new Resources();
+    const servers = await cluster(resources, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;
     await expect(
       a.registry.register({ service: 'log', port: 1, meta: { big: 'x'.repeat(5_000) } }),

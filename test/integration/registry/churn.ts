@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startRegistryCluster } from '../../support/nodes/service-host.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
@@ -10,9 +10,9 @@ const nodes = 5;
 
 /** Makes the changes, and waits until all nodes know what each offers. Returns the changes per second. */
 export async function churn(perSecond: number, churnMs: number): Promise<number> {
-  await using crew = new Crew();
+  await using resources = new Resources();
   const hosts = await startRegistryCluster(nodes);
-  for (const host of hosts) crew.add(host);
+  for (const host of hosts) resources.add(host);
   const results = await Promise.all(hosts.map((host) => host.churn(perSecond / nodes, churnMs)));
   await waitFor(
     async () => {

@@ -3,16 +3,16 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startRegistryCluster } from '../../support/nodes/service-host.ts';
 import type { RegistryHost } from '../../support/nodes/service-host.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 const pauseMs = 2_000;
 
-async function cluster(crew: Crew, count: number): Promise<readonly RegistryHost[]> {
+async function cluster(resources: Resources, count: number): Promise<readonly RegistryHost[]> {
   const hosts = await startRegistryCluster(count);
-  for (const host of hosts) crew.add(host);
+  for (const host of hosts) resources.add(host);
   return hosts;
 }
 
@@ -21,8 +21,8 @@ describe('the registry of a process', () => {
     'keeps services as stale when most members fall silent at once, and drops them after the freeze',
     { tags: 'long' },
     async () => {
-      await using crew = new Crew();
-      const hosts = await cluster(crew, 6);
+      await using resources = new Resources();
+      const hosts = await cluster(resources, 6);
       const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
       for (const host of hosts) await host.register({ service: 'web', port: 80 });
       await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
@@ -39,8 +39,8 @@ describe('the registry of a process', () => {
   );
 
   it('drops the services of members whose processes are known to have ended, however many they are', async () => {
-    await using crew = new Crew();
-    const hosts = await cluster(crew, 5);
+    await using resources = new Resources();
+    const hosts = await cluster(resources, 5);
     const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
     for (const host of hosts) await host.register({ service: 'web', port: 80 });
     await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
@@ -57,8 +57,8 @@ describe('the registry of a process', () => {
     'freezes for a while after it was paused, and reports the length of the pause',
     { tags: 'long' },
     async () => {
-      await using crew = new Crew();
-      const [one, two] = (await cluster(crew, 2)) as [RegistryHost, RegistryHost];
+      await using resources = new Resources();
+      const [one, two] = (await cluster(resources, 2)) as [RegistryHost, RegistryHost];
       await two.register({ service: 'web', port: 80 });
       await expectOffered(one, { fresh: [two], stale: [] });
       const stoppedAt = performance.now();

@@ -10,26 +10,30 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { fetch } from 'undici';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
 
-async function member(crew: Crew, name: string, options: Parameters<typeof embed>[1] = {}) {
+async function member(
+  resources: Resources,
+  name: string,
+  options: Parameters<typeof embed>[1] = {},
+) {
   const node = await embed(name, options);
-  crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+  resources.add({ [Symbol.asyncDispose]: () => node.shutdown() });
   return node;
 }
 
-async function serverSaying(crew: Crew, text: string): Promise<number> {
+async function serverSaying(resources: Resources, text: string): Promise<number> {
   const server = createServer((_, response) => response.setHeader('connection', 'close').end(text));
-  await new Promise<void>((resolve) => crew.add(server).listen(0, '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => resources.add(server).listen(0, '127.0.0.1', resolve));
   return (server.address() as AddressInfo).port;
 }
 
 describe.concurrent('a newcomer', () => {
   it('has the whole catalogue when its join resolves, or its registry is ready, also beside other newcomers', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const tags = ['x'.repeat(1_000)];
-    const owners = [await member(crew, 'a'), await member(crew, 'b')] as const;
+    const owners = [await member(resources, 'a'), await member(resources, 'b')] as const;
     await owners[1].join([at(owners[0])]);
     const registries = await Promise.all(owners.map((node) => createRegistry(node)));
     for (const registry of registries) {
@@ -40,18 +44,18 @@ describe.concurrent('a newcomer', () => {
     await Promise.all(registries.map((registry) => registry.waitFor('worker', { min: 600 })));
     const seed = at(owners[0]);
     const counts = await Promise.all([
-      member(crew, 'opens-first').then(async (node) => {
+      member(resources, 'opens-first').then(async (node) => {
         const registry = await createRegistry(node);
         await node.join([seed]);
         return registry.resolve('worker').length;
       }),
-      member(crew, 'joins-first').then(async (node) => {
+      member(resources, 'joins-first').then(async (node) => {
         await node.join([seed]);
         const registry = await createRegistry(node);
         await registry.ready();
         return registry.resolve('worker').length;
       }),
-      member(crew, 'seeded', { seeds: [seed] }).then(async (node) => {
+      member(resources, 'seeded', { seeds: [seed] }).then(async (node) => {
         const registry = await createRegistry(node);
         await registry.ready();
         return registry.resolve('worker').length;
@@ -61,21 +65,23 @@ describe.concurrent('a newcomer', () => {
   });
 
   it('has its first requests answered, by any spelling of a name, and never by an instance without a port', async () => {
-    await using crew = new Crew();
-    const owner = await member(crew, 'owner');
+    await using resources = new Resources();
+    const owner = await member(resources, 'owner');
     const offered = await createRegistry(owner);
     await offered.register('Billing', {
-      port: await serverSaying(crew, 'billing'),
+      port: await serverSaying(resources, 'billing'),
       tags: ['Primary'],
     });
     await offered.register('billing', { id: 'worker', tags: ['Primary'] });
     await offered.register('shop.srv_auth', {
-      port: await serverSaying(crew, 'auth'),
+      port: await serverSaying(resources, 'auth'),
       tags: ['v1.2'],
     });
 
     const { promise: seeds, resolve: findSeed } = Promise.withResolvers<readonly string[]>();
-    const registry = await createRegistry(await member(crew, 'caller', { seeds: [() => seeds] }));
+    const registry = await createRegistry(
+      await member(resources, 'caller', { seeds: [() => seeds] }),
+    );
     const agent = new RegistryAgent(registry, { attemptsMax: 1 });
     const dispatcher = registryDispatcher(registry, { attemptsMax: 1, strategy: 'round-robin' });
     const byAgent = (url: string) =>

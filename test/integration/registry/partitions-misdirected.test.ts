@@ -14,11 +14,11 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { fetch, request } from 'undici';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 const url = 'http://log.service.folkmoot/';
-const crew = new Crew();
+const resources = new Resources();
 let registry: Registry;
 let partitions: Partitions;
 /** What the holders do, the best first. */
@@ -36,7 +36,7 @@ const isSilent: RequestListener = () => {};
 beforeAll(async () => {
   const seeds: string[] = [];
   for (const name of ['a', 'b', 'c']) {
-    const node = crew.add(
+    const node = resources.add(
       await createNode({ name, bind: '127.0.0.1:0', seeds, runtime: 'inline' }),
     );
     seeds.push(formatAddress(node.address));
@@ -45,17 +45,17 @@ beforeAll(async () => {
       asked.push(rank);
       manners[rank]?.(incoming, response);
     });
-    await once(crew.add(server).listen(0, '127.0.0.1'), 'listening');
+    await once(resources.add(server).listen(0, '127.0.0.1'), 'listening');
     const own = await createRegistry(node);
     const owned = own.partitions('log', { count: 1, copies: 3 });
     await owned.own({ acquire() {}, sync: false, release() {} });
     await own.register('log', { port: (server.address() as AddressInfo).port });
-    crew.add({ [Symbol.asyncDispose]: async () => owned.close() });
+    resources.add({ [Symbol.asyncDispose]: async () => owned.close() });
     [registry, partitions] = [own, owned];
   }
   await waitFor(() => partitions.holdersOf('k').length === 3);
 });
-afterAll(() => crew[Symbol.asyncDispose]());
+afterAll(() => resources[Symbol.asyncDispose]());
 
 type Routing = Partitions['routing'];
 type Post = (routing: Routing, body: string, options?: object) => Promise<string>;

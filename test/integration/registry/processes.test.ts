@@ -4,15 +4,15 @@
 import { describe, expect, it } from 'vitest';
 
 import type { CheckStatus } from '../../../src/model/services/service.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { startRegistryCluster, startRegistryHost } from '../../support/nodes/service-host.ts';
 import type { HeardChange, RegistryHost } from '../../support/nodes/service-host.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 describe('services of real processes', () => {
   it('are no longer resolved when their process is killed, and return when it restarts', async () => {
-    await using crew = new Crew();
-    const hosts = await cluster(crew, 5);
+    await using resources = new Resources();
+    const hosts = await cluster(resources, 5);
     const [owner, ...others] = parts(hosts);
     await owner.register({ service: 'web', port: 80 });
     await owner.register({ service: 'web', id: 'web-2', port: 81 });
@@ -31,7 +31,7 @@ describe('services of real processes', () => {
       expect({ removed, changes }).toEqual({ removed: ['web', 'web-2'], changes: 1 });
     }
     const returnedAt = Date.now();
-    const again = crew.add(await startRegistryHost(owner.name, { bind: owner.address }));
+    const again = resources.add(await startRegistryHost(owner.name, { bind: owner.address }));
     await again.join(parts(others)[0]);
     await again.register({ service: 'web', id: 'web-3', port: 82 });
     await expectResolved(others, 'web', ['web-3']);
@@ -39,8 +39,8 @@ describe('services of real processes', () => {
   });
 
   it('are gone at once when their node leaves', async () => {
-    await using crew = new Crew();
-    const [owner, ...others] = parts(await cluster(crew, 3));
+    await using resources = new Resources();
+    const [owner, ...others] = parts(await cluster(resources, 3));
     await owner.register({ service: 'web', port: 80 });
     await expectResolved(others, 'web', ['web']);
     for (const other of others) await other.watch('web');
@@ -54,8 +54,8 @@ describe('services of real processes', () => {
   });
 
   it('turn critical when the main thread hangs, while the member stays alive, and recover', async () => {
-    await using crew = new Crew();
-    const [owner, ...others] = parts(await cluster(crew, 3));
+    await using resources = new Resources();
+    const [owner, ...others] = parts(await cluster(resources, 3));
     await owner.register({
       service: 'web',
       port: 80,
@@ -100,8 +100,8 @@ describe('services of real processes', () => {
   });
 
   it('report no check that flaps below its thresholds, and each change beyond them once', async () => {
-    await using crew = new Crew();
-    const [owner, ...others] = parts(await cluster(crew, 3));
+    await using resources = new Resources();
+    const [owner, ...others] = parts(await cluster(resources, 3));
     // Reported to, so that the results come in just this order, however busy the machine is.
     const check = { name: 'self', ttlMs: 600_000, rise: 2, fall: 3 };
     await owner.register({ service: 'flappy', port: 80, checks: [check] });
@@ -131,8 +131,8 @@ describe('services of real processes', () => {
   });
 
   it('stay listed without a gap when the worker thread dies', async () => {
-    await using crew = new Crew();
-    const [owner, ...others] = parts(await cluster(crew, 3));
+    await using resources = new Resources();
+    const [owner, ...others] = parts(await cluster(resources, 3));
     const check = { eventLoop: true, intervalMs: 200, initialStatus: 'passing' } as const;
     await owner.register({ service: 'web', port: 80, checks: [check] });
     await owner.register({ service: 'web', id: 'web-2', port: 81 });
@@ -156,8 +156,8 @@ describe('services of real processes', () => {
   });
 
   it('are all known to a node that joins late', async () => {
-    await using crew = new Crew();
-    const hosts = await cluster(crew, 5);
+    await using resources = new Resources();
+    const hosts = await cluster(resources, 5);
     const indices = Array.from({ length: 40 }, (_, index) => index);
     await Promise.all(
       hosts.flatMap((host) =>
@@ -168,7 +168,7 @@ describe('services of real processes', () => {
       ),
     );
     await expectConverged(hosts);
-    const late = crew.add(await startRegistryHost('late'));
+    const late = resources.add(await startRegistryHost('late'));
     const joinedAt = Date.now();
     await late.join(parts(hosts)[0]);
     const everything = await hosts[0]?.catalogue();
@@ -183,9 +183,9 @@ describe('services of real processes', () => {
   });
 });
 
-async function cluster(crew: Crew, count: number): Promise<readonly RegistryHost[]> {
+async function cluster(resources: Resources, count: number): Promise<readonly RegistryHost[]> {
   const hosts = await startRegistryCluster(count);
-  for (const host of hosts) crew.add(host);
+  for (const host of hosts) resources.add(host);
   return hosts;
 }
 

@@ -21,7 +21,7 @@ import { request } from 'undici';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
 
@@ -76,15 +76,17 @@ function ownerOf({ state, tags: [role] }: { state: State; tags: readonly string[
 
 const tag = 'subject';
 const layout = { count: 1, copies: 2, graceMs: 600_000 };
-const crew = new Crew();
-afterAll(() => crew[Symbol.asyncDispose]());
+const resources = new Resources();
+afterAll(() => resources[Symbol.asyncDispose]());
 
 /** Opens all readers while the instances are well, and resolves when each instance is in its state. */
 async function play() {
   // A pause of a busy machine must not freeze the registry.
-  const node = crew.add(await embed('reader', { profile: profiles.lan }));
+  const node = resources.add(await embed('reader', { profile: profiles.lan }));
   const registry = await createRegistry(node, { freezeShare: 1 });
-  const server = crew.add(createServer((_, response) => response.end('ok')).listen(0, '127.0.0.1'));
+  const server = resources.add(
+    createServer((_, response) => response.end('ok')).listen(0, '127.0.0.1'),
+  );
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const instances = Object.entries(scenes).flatMap(([row, pair]) =>
@@ -97,7 +99,10 @@ async function play() {
     const own = instances.filter((one) => ownerOf(one) === name);
     const options = { name, bind: '127.0.0.1:0', seeds: [at(node)], logger: false };
     const args = [program, JSON.stringify({ options, instances: own, layout })];
-    return { name, child: crew.add(new Child({ command: process.execPath, args, ipc: true })) };
+    return {
+      name,
+      child: resources.add(new Child({ command: process.execPath, args, ipc: true })),
+    };
   });
   const services = Object.keys(scenes).map(serviceOf);
   const watched = new Map<string, readonly ServiceInstance[]>();
@@ -127,11 +132,11 @@ async function play() {
   );
   const listen = '127.0.0.1:0';
   const resolver = new Resolver();
-  resolver.setServers([formatAddress(crew.add(await serveDns(node, { listen })).address)]);
-  const consul = formatAddress(crew.add(await serveConsulHttp(node, { listen })).address);
-  const rpc = formatAddress(crew.add(await serveRpc(node, { listen })).address);
+  resolver.setServers([formatAddress(resources.add(await serveDns(node, { listen })).address)]);
+  const consul = formatAddress(resources.add(await serveConsulHttp(node, { listen })).address);
+  const rpc = formatAddress(resources.add(await serveRpc(node, { listen })).address);
   const dispatcher = registryDispatcher(registry, { waitMs: 0 });
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  resources.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
   return { node, registry, watched, followed, holdersOf, resolver, consul, rpc, dispatcher };
 }
 

@@ -8,7 +8,7 @@ import { connectRpc } from 'folkmoot/rpc';
 import type { RpcClient } from 'folkmoot/rpc';
 import { expect } from 'vitest';
 
-import type { Crew } from '../../support/processes/crew.ts';
+import type { Resources } from '../../support/processes/resources.ts';
 import { startFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { residentBytes } from '../../support/machine/processes.ts';
 
@@ -43,14 +43,14 @@ const oversized = Buffer.from(
   'hex',
 );
 
-export async function crowdedAgent(crew: Crew) {
+export async function crowdedAgent(resources: Resources) {
   const config = { user_event_size_limit: 1_200 };
-  const agent = crew.add(
+  const agent = resources.add(
     await startFolkmootAgent({ name: 'crowded', flags: ['-log-level=info'], config }),
   );
   const port = Number(agent.rpcAddress.slice('127.0.0.1:'.length));
-  const clients = await connectAll(crew, port);
-  await startFollowers(crew, port);
+  const clients = await connectAll(resources, port);
+  await startFollowers(resources, port);
   const rogues = new Rogues(port);
   const before = residentBytes(agent.pid);
   let peak = 0;
@@ -72,7 +72,7 @@ export async function crowdedAgent(crew: Crew) {
   return { agent, clients, rogues, crowd, grownBytes: () => peak - before };
 }
 
-async function startFollowers(crew: Crew, port: number): Promise<void> {
+async function startFollowers(resources: Resources, port: number): Promise<void> {
   const streams = Array.from({ length: streamsOfStalled }, (_, index) => streamOf(1_000 + index));
   for (let index = 0; index < followers; index += 1) {
     const isStalled = index < stalledFollowers;
@@ -80,16 +80,16 @@ async function startFollowers(crew: Crew, port: number): Promise<void> {
     const socket = await startSocket(port, said);
     if (isStalled) socket.pause();
     else socket.resume();
-    crew.add({ [Symbol.asyncDispose]: async () => void socket.destroy() });
+    resources.add({ [Symbol.asyncDispose]: async () => void socket.destroy() });
   }
 }
 
 /** Clients that behave, in batches that a backlog takes. */
-async function connectAll(crew: Crew, port: number): Promise<readonly RpcClient[]> {
+async function connectAll(resources: Resources, port: number): Promise<readonly RpcClient[]> {
   const clients: RpcClient[] = [];
   while (clients.length < connections) {
     const batch = Array.from({ length: 100 }, () => connectRpc({ address: `127.0.0.1:${port}` }));
-    for (const client of await Promise.all(batch)) clients.push(crew.add(client));
+    for (const client of await Promise.all(batch)) clients.push(resources.add(client));
   }
   return clients;
 }

@@ -5,16 +5,16 @@ import { rpcLimits, serveRpc } from 'folkmoot/rpc';
 import { Subject } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { UdpPinger } from '../../support/network/udp-pinger.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { embed } from '../../support/nodes/embedded.ts';
 import { crowdedAgent, handshake, mebibyte, monitor, rounds, startSocket } from './crowd.ts';
 
 it('a node answers probes and keeps its memory bounded under many RPC clients', async () => {
-  await using crew = new Crew();
-  const { agent, clients, rogues, crowd, grownBytes } = await crowdedAgent(crew);
-  const pinged = crew.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
+  await using resources = new Resources();
+  const { agent, clients, rogues, crowd, grownBytes } = await crowdedAgent(resources);
+  const pinged = resources.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
   await crowd();
   expect((await pinged.report()).count).toBeGreaterThan(rounds);
   expect(agent.text).toContain('Dropping event to');
@@ -27,10 +27,10 @@ it('a node answers probes and keeps its memory bounded under many RPC clients', 
 });
 
 it('the RPC port drops and counts the records that a stalled reader cannot take', async () => {
-  await using crew = new Crew();
-  const node = crew.add(await embed('told'));
+  await using resources = new Resources();
+  const node = resources.add(await embed('told'));
   const lines = new Subject<string>();
-  const server = crew.add(
+  const server = resources.add(
     await serveRpc(node, { listen: { ip: '127.0.0.1', port: 0 }, monitor: () => lines }),
   );
   const socket = await startSocket(server.address.port, [handshake, monitor]);

@@ -11,7 +11,7 @@ import type { FolkmootNode } from 'folkmoot';
 import { ReplaySubject, firstValueFrom, interval, map, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
 
@@ -28,43 +28,43 @@ interface Served {
 }
 
 async function serve(
-  crew: Crew,
+  resources: Resources,
   name: string,
   options: Parameters<typeof embed>[1] = {},
   served: Partial<Parameters<typeof serveRpc>[1]> = {},
 ): Promise<Served> {
-  const node = crew.add(await embed(name, options));
-  const server = crew.add(await serveRpc(node, { listen: loopback, ...served }));
+  const node = resources.add(await embed(name, options));
+  const server = resources.add(await serveRpc(node, { listen: loopback, ...served }));
   const authKey = served.authKey ?? '';
-  const client = crew.add(await connectRpc({ address: addressOf(server), authKey }));
+  const client = resources.add(await connectRpc({ address: addressOf(server), authKey }));
   return { node, server, client };
 }
 
 describe('a program that serves RPC', () => {
   it('refuses an oversized request, and the client names the limit', async () => {
-    await using crew = new Crew();
-    const { client, server } = await serve(crew, 'a', {}, { authKey: 'secret' });
+    await using resources = new Resources();
+    const { client, server } = await serve(resources, 'a', {}, { authKey: 'secret' });
     await expect(client.emit('deploy', new Uint8Array(2_000_000))).rejects.toMatchObject({
       code: 'ERR_RPC_CONNECTION',
       message: expect.stringMatching(
         /request event has 2000\d+ bytes.* at most 1048576\. Send less\.$/,
       ),
     });
-    const stranger = crew.add(await connectRpc({ address: addressOf(server) }));
+    const stranger = resources.add(await connectRpc({ address: addressOf(server) }));
     await expect(stranger.emit('deploy', new Uint8Array(20_000))).rejects.toThrow(
       /request event has 200\d+ bytes.* at most 16384 while it waits for an auth key/,
     );
   });
 
   it('refuses no event of 64 clients that pipeline, and keeps the order of each client', async () => {
-    await using crew = new Crew();
-    const { node, server } = await serve(crew, 'a');
-    await node.join([at(crew.add(await embed('b')))]);
+    await using resources = new Resources();
+    const { node, server } = await serve(resources, 'a');
+    await node.join([at(resources.add(await embed('b')))]);
     const numbers = Array.from({ length: 20 }, (_, number) => number);
     const emitted = Array.from({ length: 64 }, (): number[] => []);
     node.event$.subscribe(({ name, payload }) => emitted[Number(name)]?.push(payload[0] ?? -1));
     const clients = await Promise.all(
-      emitted.map(async () => crew.add(await connectRpc({ address: addressOf(server) }))),
+      emitted.map(async () => resources.add(await connectRpc({ address: addressOf(server) }))),
     );
     const emits = clients.flatMap((client, index) =>
       numbers.map((number) => client.emit(`${index}`, Uint8Array.of(number), { coalesce: false })),
@@ -74,16 +74,16 @@ describe('a program that serves RPC', () => {
   });
 
   it('answers for its services and reasons as an agent does, at each of its ports', async () => {
-    await using crew = new Crew();
-    const { node, client } = await serve(crew, 'a');
+    await using resources = new Resources();
+    const { node, client } = await serve(resources, 'a');
     await expect(client.ask('folkmoot-services', null)).rejects.toThrow(
       /calls createRegistry\(node\)/,
     );
-    const registry = crew.add(await createRegistry(node));
+    const registry = resources.add(await createRegistry(node));
     await registry.register('web', { port: 8080 });
     const own = new Map([['folkmoot-why', { ask: async () => 'because' }]] as const);
-    const second = crew.add(await serveRpc(node, { listen: loopback, extensions: own }));
-    const byNext = crew.add(await connectRpc({ address: addressOf(second) }));
+    const second = resources.add(await serveRpc(node, { listen: loopback, extensions: own }));
+    const byNext = resources.add(await connectRpc({ address: addressOf(second) }));
     for (const asked of [client, byNext]) {
       expect(await asked.ask('folkmoot-services', null)).toMatchObject([
         { service: 'web', instances: 1 },
@@ -102,8 +102,8 @@ describe('a client of a node', () => {
   // Go: TestRPCClientMembers, TestRPCClientMembersFiltered, TestRPCClientLeave, TestRPCClientStats
   // Go: TestRPCClientGetCoordinate
   it('reads members, statistics and coordinates, joins, forces leaves, and makes the node leave', async () => {
-    await using crew = new Crew();
-    const { node, server, client } = await serve(crew, 'a', { tags: { role: 'web' } });
+    await using resources = new Resources();
+    const { node, server, client } = await serve(resources, 'a', { tags: { role: 'web' } });
     const b = await embed('b', { tags: { role: 'db' } });
     expect(await client.join([at(b)])).toBe(1);
     expect(await client.join([])).toBe(0);
@@ -116,7 +116,7 @@ describe('a client of a node', () => {
     await expect(client.members({ name: '(' })).rejects.toMatchObject({
       code: 'ERR_RPC_CONNECTION',
     });
-    const again = crew.add(await connectRpc({ address: addressOf(server) }));
+    const again = resources.add(await connectRpc({ address: addressOf(server) }));
     expect((await again.stats()).get('serf')?.get('members')).toBe('2');
     expect((await again.coordinate('a'))?.vec).toHaveLength(8);
     expect(await again.coordinate('nobody')).toBeUndefined();
@@ -138,10 +138,10 @@ describe('a client of a node', () => {
   // Go: TestRPCClientUserEvent, TestRPCClientMonitor, TestRPCClientStream_Query_Respond
   // Go: TestRPCClientUpdateTags, TestRPCClientQuery
   it('changes tags, sends events, asks and answers queries, follows events and the log', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const lines = new ReplaySubject<string>(512);
     lines.next('first');
-    const { node, client } = await serve(crew, 'a', {}, { monitor: () => lines });
+    const { node, client } = await serve(resources, 'a', {}, { monitor: () => lines });
     const events: StreamEvent[] = [];
     const log: string[] = [];
     const stream = client.stream('user,query,member-update').subscribe((event) => {
@@ -170,8 +170,8 @@ describe('a client of a node', () => {
 
   // Go: TestRPCClient_Keys
   it('rotates keys', async () => {
-    await using crew = new Crew();
-    const { client } = await serve(crew, 'a', { encryptKey: key });
+    await using resources = new Resources();
+    const { client } = await serve(resources, 'a', { encryptKey: key });
     expect(await client.installKey(other)).toMatchObject({ nodes: 1, responses: 1, errors: 0 });
     expect((await client.listKeys()).keys).toEqual(new Map([key, other].map((one) => [one, 1])));
     await client.useKey(other);
@@ -182,8 +182,8 @@ describe('a client of a node', () => {
 
   // Go: TestRPCClient_Keys_EncryptionDisabledError
   it('gets an error for each key operation if encryption is off', async () => {
-    await using crew = new Crew();
-    const { client } = await serve(crew, 'a');
+    await using resources = new Resources();
+    const { client } = await serve(resources, 'a');
     const operations = [
       () => client.listKeys(),
       () => client.installKey(key),
@@ -199,12 +199,12 @@ describe('a client of a node', () => {
   });
 
   it('uses commands that were added to the port', async () => {
-    await using crew = new Crew();
+    await using resources = new Resources();
     const extensions = new Map([
       ['folkmoot-echo', { ask: async (body: unknown) => body }],
       ['folkmoot-tick', { follow: (body: unknown) => interval(5).pipe(map(() => body)) }],
     ] as const);
-    const { client } = await serve(crew, 'a', {}, { extensions });
+    const { client } = await serve(resources, 'a', {}, { extensions });
     expect(await client.ask('folkmoot-echo', { a: [1, null, 'ü'] })).toEqual({ a: [1, null, 'ü'] });
     let ticks = 0;
     const ticking = client.follow('folkmoot-tick', 'tick').subscribe(() => (ticks += 1));
@@ -217,10 +217,10 @@ describe('a client of a node', () => {
 describe('the RPC port', () => {
   // Go: TestRPCClientAuth
   it('demands the auth key, and listens beyond loopback without one only if that is allowed', async () => {
-    await using crew = new Crew();
-    const { node, server, client } = await serve(crew, 'a', {}, { authKey: 'sekret' });
+    await using resources = new Resources();
+    const { node, server, client } = await serve(resources, 'a', {}, { authKey: 'sekret' });
     expect(await client.members()).toHaveLength(1);
-    const stranger = crew.add(await connectRpc({ address: addressOf(server) }));
+    const stranger = resources.add(await connectRpc({ address: addressOf(server) }));
     await expect(stranger.emit('x')).rejects.toThrow('Authentication required');
     await expect(stranger.members()).rejects.toThrow('Authentication required');
     const wrong = connectRpc({ address: addressOf(server), authKey: 'sekres' });
@@ -239,15 +239,17 @@ describe('the RPC port', () => {
       details: { reason: 'EADDRINUSE' },
     });
     const mapped = { ip: '::ffff:127.0.0.1', port: 0 };
-    expect(crew.add(await serveRpc(node, { listen: mapped })).address.port).toBeGreaterThan(0);
-    const guarded = crew.add(await serveRpc(node, { listen: everywhere, authKey: 'sekret' }));
-    const open = crew.add(await serveRpc(node, { listen: everywhere, allowUnauthenticated: true }));
+    expect(resources.add(await serveRpc(node, { listen: mapped })).address.port).toBeGreaterThan(0);
+    const guarded = resources.add(await serveRpc(node, { listen: everywhere, authKey: 'sekret' }));
+    const open = resources.add(
+      await serveRpc(node, { listen: everywhere, allowUnauthenticated: true }),
+    );
     expect(guarded.address.port).not.toBe(open.address.port);
   });
 
   it('answers a client that has half-closed its connection, and then hangs up', async () => {
-    await using crew = new Crew();
-    const { server } = await serve(crew, 'a');
+    await using resources = new Resources();
+    const { server } = await serve(resources, 'a');
     const socket = connect(server.address.port, '127.0.0.1');
     let heard = 0;
     socket.on('data', (chunk: Buffer) => (heard += chunk.length));
@@ -261,8 +263,8 @@ describe('the RPC port', () => {
   });
 
   it('hangs up on a client that it refuses, also if that one never hangs up itself', async () => {
-    await using crew = new Crew();
-    const { server } = await serve(crew, 'a');
+    await using resources = new Resources();
+    const { server } = await serve(resources, 'a');
     const socket = connect({ port: server.address.port, host: '127.0.0.1', allowHalfOpen: true });
     socket.on('error', () => undefined);
     socket.resume();
@@ -275,9 +277,9 @@ describe('the RPC port', () => {
   });
 
   it('refuses clients beyond its limit, and closes with the node', async () => {
-    await using crew = new Crew();
-    const { node, server, client } = await serve(crew, 'a', {}, { connectionsMax: 2 });
-    crew.add(await connectRpc({ address: addressOf(server) }));
+    await using resources = new Resources();
+    const { node, server, client } = await serve(resources, 'a', {}, { connectionsMax: 2 });
+    resources.add(await connectRpc({ address: addressOf(server) }));
     await expect(connectRpc({ address: addressOf(server) })).rejects.toMatchObject({
       code: 'ERR_RPC_CONNECTION',
     });

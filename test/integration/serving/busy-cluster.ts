@@ -7,19 +7,19 @@ import { createRegistry } from 'folkmoot/registry';
 import { Agent, request } from 'undici';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('busy-program.mjs', import.meta.url));
 
 export async function cluster() {
-  const crew = new Crew();
-  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  const resources = new Resources();
+  const caller = resources.add(await embed('caller', { profile: profiles.lan }));
   const registry = await createRegistry(caller);
   const start = (name: string, setting: object = {}, more: object = {}): Child => {
     const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false, ...more };
     const args = [program, JSON.stringify({ options, ...setting })];
-    return crew.add(new Child({ command: process.execPath, args }));
+    return resources.add(new Child({ command: process.execPath, args }));
   };
   /** Waits for the servers, and then collects every status that they have. */
   const follow = async (min: number) => {
@@ -31,13 +31,13 @@ export async function cluster() {
     return { statuses, origins: instances.map(({ port }) => `http://127.0.0.1:${port}`) };
   };
   const dispatcher = new Agent();
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  resources.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
   const send = (url: string) => request(url, { dispatcher }).then(({ body }) => body.dump());
   return {
     registry,
     start,
     follow,
     send,
-    [Symbol.asyncDispose]: () => crew[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: () => resources[Symbol.asyncDispose](),
   };
 }

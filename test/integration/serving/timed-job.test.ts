@@ -14,7 +14,7 @@ import { request } from 'undici';
 import { afterAll, expect, it } from 'vitest';
 
 import { Child } from '../../support/processes/child.ts';
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed } from '../../support/nodes/embedded.ts';
@@ -23,18 +23,18 @@ const program = fileURLToPath(new URL('timed-job-program.mjs', import.meta.url))
 const doneFile = join(folderUntil(afterAll), 'done');
 
 it('a blocked server leaves the list, but all are offered while all are blocked', async () => {
-  await using crew = new Crew();
-  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  await using resources = new Resources();
+  const caller = resources.add(await embed('caller', { profile: profiles.lan }));
   const registry = await createRegistry(caller);
-  const dns = crew.add(await serveDns(caller, { listen: '127.0.0.1:0' }));
+  const dns = resources.add(await serveDns(caller, { listen: '127.0.0.1:0' }));
   const resolver = new Resolver();
   resolver.setServers([formatAddress(dns.address)]);
   const dispatcher = registryDispatcher(registry);
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  resources.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
   for (const name of ['a', 'b']) {
     const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false };
     const args = [program, JSON.stringify({ options, doneFile })];
-    crew.add(new Child({ command: process.execPath, args }));
+    resources.add(new Child({ command: process.execPath, args }));
   }
   const send = (url: string) =>
     request(url, { dispatcher }).then(({ body }) => body.text(), String);
@@ -59,13 +59,13 @@ it('a blocked server leaves the list, but all are offered while all are blocked'
 });
 
 it('a caller that prefers the zone of a hung server falls back to another zone', async () => {
-  await using crew = new Crew();
-  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  await using resources = new Resources();
+  const caller = resources.add(await embed('caller', { profile: profiles.lan }));
   const registry = await createRegistry(caller);
   for (const name of ['a', 'b']) {
     const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false };
     const args = [program, JSON.stringify({ options, doneFile: `${doneFile}-never` })];
-    crew.add(new Child({ command: process.execPath, args }));
+    resources.add(new Child({ command: process.execPath, args }));
   }
   const inZone = (zone: string) => registry.pick('web', { zone, healthy: false });
   await waitFor(() => inZone('a')?.status === 'passing');

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
 import type { RpcClient } from '../../../src/ports/rpc/index.ts';
 import { Dice } from '../../support/runner/dice.ts';
-import type { Crew } from '../../support/processes/crew.ts';
+import type { Resources } from '../../support/processes/resources.ts';
 import { launchFolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import type { FolkmootAgent } from '../../support/agents/folkmoot-agent.ts';
 import { freePort } from '../../support/machine/ports.ts';
@@ -155,13 +155,13 @@ class Machine {
 }
 
 /** Rejects if a cut loses a confirmed change, or the cluster does not recover. Resolves to the number of changes. */
-export const playAgents = (play: Play) => withCrew((crew) => playWith(crew, play));
+export const playAgents = (play: Play) => withCrew((resources) => playWith(resources, play));
 
-async function playWith(crew: Crew, { fileSystem, cuts, seed }: Play): Promise<number> {
+async function playWith(resources: Resources, { fileSystem, cuts, seed }: Play): Promise<number> {
   const dice = new Dice(seed);
   const rotation = new Rotation();
-  const disks = await makeDisks(crew, 3, fileSystem);
-  const machines = await startMachines(crew, disks, rotation.keyring.confirmed);
+  const disks = await makeDisks(resources, 3, fileSystem);
+  const machines = await startMachines(resources, disks, rotation.keyring.confirmed);
   const agents = machines.map(({ agent }) => agent);
   const settings = [
     rotation.keyring,
@@ -208,7 +208,11 @@ async function playWith(crew: Crew, { fileSystem, cuts, seed }: Play): Promise<n
   return confirmations();
 }
 
-async function startMachines(crew: Crew, disks: readonly Disk[], keys: readonly string[]) {
+async function startMachines(
+  resources: Resources,
+  disks: readonly Disk[],
+  keys: readonly string[],
+) {
   const ports: number[] = [];
   for (const _ of disks) ports.push(await freePort('127.0.0.1'));
   const machines = [];
@@ -224,7 +228,7 @@ async function startMachines(crew: Crew, disks: readonly Disk[], keys: readonly 
       data_dir: disk.inside('data'),
     };
     const options = { name: `agent-${at}`, port: ports[at]!, prefix: disk.prefix, config };
-    const agent = crew.add(await launchFolkmootAgent({ ...options, logLevel: 'file' }));
+    const agent = resources.add(await launchFolkmootAgent({ ...options, logLevel: 'file' }));
     machines.push(new Machine(agent, disk, config.http_addr));
   }
   return machines;
@@ -240,12 +244,15 @@ async function whole(agents: readonly FolkmootAgent[]): Promise<void> {
 }
 
 /** The Lamport clocks were not synced, so a member may miss the first messages. Later ones must arrive. */
-async function assertMessagesArrive(crew: Crew, agents: readonly FolkmootAgent[]): Promise<void> {
+async function assertMessagesArrive(
+  resources: Resources,
+  agents: readonly FolkmootAgent[],
+): Promise<void> {
   const heard = new Set<string>();
   const ignore = { error: () => undefined };
   const clients: RpcClient[] = [];
   for (const agent of agents) {
-    const client = crew.add(await connectRpc({ address: agent.rpcAddress }));
+    const client = resources.add(await connectRpc({ address: agent.rpcAddress }));
     const next = (event: object) =>
       'name' in event && heard.add(`${agent.name} ${String(event.name)}`);
     client.stream('user,query').subscribe({ next, ...ignore });

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { Child } from '../../support/processes/child.ts';
-import type { Crew } from '../../support/processes/crew.ts';
+import type { Resources } from '../../support/processes/resources.ts';
 import { findProgram } from '../../support/machine/programs.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -48,9 +48,13 @@ export function canCutPower(fileSystem: FileSystem): boolean {
   return spawnSync('unshare', ['--mount', 'sh', '-c', probe, losetup]).status === 0;
 }
 
-/** Adds `count` disks to the crew, and proves for each that a cut keeps a synced write and loses an unsynced one. */
-export async function makeDisks(crew: Crew, count: number, type: FileSystem): Promise<Disk[]> {
-  const disks = Array.from({ length: count }, () => crew.add(new Disk(type)));
+/** Adds `count` disks to `resources`, and proves for each that a cut keeps a synced write and loses an unsynced one. */
+export async function makeDisks(
+  resources: Resources,
+  count: number,
+  type: FileSystem,
+): Promise<Disk[]> {
+  const disks = Array.from({ length: count }, () => resources.add(new Disk(type)));
   for (const disk of disks) {
     await disk.format();
     await disk.writeSynced('control', 'synced');

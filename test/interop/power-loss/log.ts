@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 import { Dice } from '../../support/runner/dice.ts';
 import { Child } from '../../support/processes/child.ts';
-import type { Crew } from '../../support/processes/crew.ts';
+import type { Resources } from '../../support/processes/resources.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { cutPower, makeDisks } from './disk.ts';
@@ -67,11 +67,11 @@ class Server implements AsyncDisposable {
 }
 
 /** Rejects if a cut loses a confirmed record, or one of its copies for good. Resolves to the number of records. */
-export const playLog = (play: Play) => withCrew((crew) => playWith(crew, play));
+export const playLog = (play: Play) => withCrew((resources) => playWith(resources, play));
 
-async function playWith(crew: Crew, { fileSystem, cuts, seed }: Play): Promise<number> {
+async function playWith(resources: Resources, { fileSystem, cuts, seed }: Play): Promise<number> {
   const dice = new Dice(seed);
-  const servers = await makeServers(crew, await makeDisks(crew, 4, fileSystem));
+  const servers = await makeServers(resources, await makeDisks(resources, 4, fileSystem));
   const running = () => servers.filter(({ isRunning }) => isRunning);
   /** The key of each confirmed record, by its id. */
   const confirmed = new Map<string, string>();
@@ -143,14 +143,14 @@ async function playWith(crew: Crew, { fileSystem, cuts, seed }: Play): Promise<n
   return confirmed.size;
 }
 
-async function makeServers(crew: Crew, disks: readonly Disk[]): Promise<Server[]> {
+async function makeServers(resources: Resources, disks: readonly Disk[]): Promise<Server[]> {
   const binds: string[] = [];
   for (const _ of disks) binds.push(`127.0.0.1:${await freePort('127.0.0.1')}`);
   const servers = [];
   for (const [at, disk] of disks.entries()) {
     const PORT = `${await freePort('127.0.0.1')}`;
     const env = { NAME: `server-${at}`, BIND: binds[at]!, SEEDS: binds.join(';'), PORT };
-    servers.push(crew.add(new Server(disk, env)));
+    servers.push(resources.add(new Server(disk, env)));
   }
   return servers;
 }

@@ -1,6 +1,6 @@
 /** What the scenes share: their options, their clean-up, and clients that keep working until the power goes. */
 
-import { Crew } from '../../support/processes/crew.ts';
+import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { FileSystem } from './disk.ts';
 
@@ -14,12 +14,12 @@ export interface Play {
 export const patience = { deadlineMs: 120_000 };
 
 /** Does what `await using` does, which the loader of the stress scenarios cannot compile. */
-export async function withCrew<T>(use: (crew: Crew) => Promise<T>): Promise<T> {
-  const crew = new Crew();
+export async function withCrew<T>(use: (resources: Resources) => Promise<T>): Promise<T> {
+  const resources = new Resources();
   try {
-    return await use(crew);
+    return await use(resources);
   } finally {
-    await crew[Symbol.asyncDispose]();
+    await resources[Symbol.asyncDispose]();
   }
 }
 

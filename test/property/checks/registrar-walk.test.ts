@@ -11,7 +11,13 @@ import type { CheckStatus, ServiceMode } from '../../../src/model/services/servi
 import { CallQueue } from '../../../src/registry/own-services/call-queue.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { settled } from '../../support/fakes/manual-clock.ts';
-import { put, refused, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import {
+  put,
+  refused,
+  registration,
+  RegistrarFixture,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 const ids = ['api-1', 'api-2'] as const;
 const id = fc.constantFrom(...ids);
@@ -35,19 +41,19 @@ const step = fc.oneof(
 class Engine {
   readonly taken = new Map<string, string>();
   refuses = false;
-  readonly #stage: Stage;
+  readonly #stage: RegistrarFixture;
 
-  constructor(stage: Stage, lateMs: number) {
-    this.#stage = stage;
-    stage.answers = (which) => {
-      const text = stage.texts.at(-1) ?? '';
+  constructor(fixture: RegistrarFixture, lateMs: number) {
+    this.#stage = fixture;
+    fixture.answers = (which) => {
+      const text = fixture.texts.at(-1) ?? '';
       const isGone = text.endsWith(': gone');
       const answer = this.refuses && !isGone ? refused : put;
       if (answer.ok) {
         if (isGone) this.taken.delete(which);
         else this.taken.set(which, text);
       }
-      return new Promise((resolve) => stage.clock.setTimeout(() => resolve(answer), lateMs));
+      return new Promise((resolve) => fixture.clock.setTimeout(() => resolve(answer), lateMs));
     };
   }
 
@@ -70,13 +76,13 @@ describe('after any registrations and check results, a node', () => {
         fc.array(step, { maxLength: 25 }),
         fc.integer({ min: 0, max: 3000 }),
         async (steps, lateMs) => {
-          const stage = new Stage();
-          const engine = new Engine(stage, lateMs);
+          const fixture = new RegistrarFixture();
+          const engine = new Engine(fixture, lateMs);
           const replies: Promise<unknown>[] = [];
           // As in a registry, this queue orders the requests for one id. The registrar has no queue of its own.
           const queue = new CallQueue();
           const send = (which: string, request: RegistrarRequest): void =>
-            void replies.push(queue.inOrder(which, () => stage.registrar.request(request)));
+            void replies.push(queue.inOrder(which, () => fixture.registrar.request(request)));
           for (const one of steps) {
             switch (one.kind) {
               case 'register': {
@@ -90,10 +96,10 @@ describe('after any registrations and check results, a node', () => {
                 send(one.id, { ...one, awaitSpread: false });
                 break;
               case 'results':
-                stage.does = () => Promise.resolve({ status: one.status, output: '' });
+                fixture.does = () => Promise.resolve({ status: one.status, output: '' });
                 break;
               case 'advance':
-                await stage.clock.advance(one.ms);
+                await fixture.clock.advance(one.ms);
                 break;
               case 'refuse':
                 engine.refuses = one.isOn;
@@ -103,11 +109,11 @@ describe('after any registrations and check results, a node', () => {
           }
           engine.refuses = false;
           // All answers are there, and whatever was refused has been told by a later verdict.
-          await stage.clock.advance(1000 + lateMs * 50);
+          await fixture.clock.advance(1000 + lateMs * 50);
           await Promise.all(replies);
           for (const status of ['critical', 'passing'] as const) {
-            stage.does = () => Promise.resolve({ status, output: '' });
-            await stage.clock.advance(60_000 + lateMs);
+            fixture.does = () => Promise.resolve({ status, output: '' });
+            await fixture.clock.advance(60_000 + lateMs);
           }
           const held = await engine.held();
           expect([...engine.taken.keys()].sort()).toEqual([...held.keys()].sort());
@@ -115,10 +121,10 @@ describe('after any registrations and check results, a node', () => {
             const text = engine.taken.get(which) ?? '';
             expect(text.split(' ').slice(2).join(' ')).toBe(checks);
           }
-          await stage.registrar.close();
-          await stage.clock.advance(lateMs);
-          expect(stage.clock.armed).toBe(0);
-          expect(stage.running).toBe(0);
+          await fixture.registrar.close();
+          await fixture.clock.advance(lateMs);
+          expect(fixture.clock.armed).toBe(0);
+          expect(fixture.running).toBe(0);
         },
       ),
       { numRuns: cases(100) },

@@ -9,14 +9,14 @@ import type { Member } from '../../../src/model/members/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 /** What was known before a gap, and what is true after it. */
 const gaps = fc.tuple(histories, histories).map(([before, missed]) => {
-  const walk = new Walk(before);
-  const known: Members = new Map(walk.members);
-  for (const stimulus of missed) walk.take(stimulus);
-  return { known, now: [...walk.members.values()], at: walk.now };
+  const model = new HistoryModel(before);
+  const known: Members = new Map(model.members);
+  for (const stimulus of missed) model.take(stimulus);
+  return { known, now: [...model.members.values()], at: model.now };
 });
 
 describe('the facts with which a blocked main thread catches up', () => {

@@ -8,7 +8,7 @@ import { evolve } from '../../../src/model/members/evolve.ts';
 import type { Members } from '../../../src/model/members/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 const bounds = fc.integer({ min: 1, max: 20 });
 
@@ -19,7 +19,7 @@ describe('replaying the journal', () => {
         const journal = new Journal({ journalEntriesMax });
         const view = new MemberView({ journal });
         const folded: Members = new Map();
-        for (const fact of new Walk(history).facts) {
+        for (const fact of new HistoryModel(history).facts) {
           view.apply([fact]);
           evolve(folded, fact);
           expect(view.known).toEqual(folded);
@@ -41,7 +41,7 @@ describe('replaying the journal', () => {
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const journal = new Journal({ journalEntriesMax });
         const views: Members[] = [new Map()];
-        for (const fact of new Walk(history).facts) {
+        for (const fact of new HistoryModel(history).facts) {
           const next = new Map(views.at(-1));
           evolve(next, fact);
           views.push(next);
@@ -59,7 +59,7 @@ describe('replaying the journal', () => {
     await fc.assert(
       fc.property(histories, fc.nat(), (history, cut) => {
         const journal = new Journal();
-        for (const fact of new Walk(history).facts) journal.append(fact);
+        for (const fact of new HistoryModel(history).facts) journal.append(fact);
         const middle = cut % (journal.lastIndex + 1);
         const checkpoint = journal.replay(middle);
         expect(replay(journal.since(middle), checkpoint.values())).toEqual(journal.replay());
@@ -73,15 +73,15 @@ describe('replaying the journal', () => {
       fc.property(histories, histories, histories, (before, missed, after) => {
         const journal = new Journal({ journalEntriesMax: 10 });
         const view = new MemberView({ journal });
-        const walk = new Walk(before);
-        view.apply(walk.facts);
-        for (const stimulus of missed) walk.take(stimulus);
-        view.reset({ members: [...walk.members.values()] }, walk.now);
-        const count = walk.facts.length;
-        for (const stimulus of after) walk.take(stimulus);
-        view.apply(walk.facts.slice(count));
-        expect(view.known).toEqual(walk.members);
-        expect(journal.replay()).toEqual(walk.members);
+        const model = new HistoryModel(before);
+        view.apply(model.facts);
+        for (const stimulus of missed) model.take(stimulus);
+        view.reset({ members: [...model.members.values()] }, model.now);
+        const count = model.facts.length;
+        for (const stimulus of after) model.take(stimulus);
+        view.apply(model.facts.slice(count));
+        expect(view.known).toEqual(model.members);
+        expect(journal.replay()).toEqual(model.members);
       }),
       { numRuns: cases(200) },
     );

@@ -10,7 +10,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
 import type { HistoryOptions } from '../../../src/node/observing/history.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });
 
@@ -18,11 +18,11 @@ describe('the members that the journal reports for a given time', () => {
   it('follow from all facts until then, or the journal says that it does not know', async () => {
     await fc.assert(
       fc.property(histories, bounds, fc.nat(), (history, journalEntriesMax, offset) => {
-        const walk = new Walk(history);
-        const journal = journalOf(walk, journalEntriesMax);
-        const time = 1_000_000 + (offset % (walk.now - 1_000_000 + 10));
+        const model = new HistoryModel(history);
+        const journal = journalOf(model, journalEntriesMax);
+        const time = 1_000_000 + (offset % (model.now - 1_000_000 + 10));
         const folded: Members = new Map();
-        for (const fact of walk.facts) if (fact.at <= time) evolve(folded, fact);
+        for (const fact of model.facts) if (fact.at <= time) evolve(folded, fact);
         const listed = [...folded].filter(([, { memberState }]) => memberState !== 'none');
         const known = new Map(listed);
         const expected = time < (journal.baseAt ?? -Infinity) ? 'ERR_OPTION' : known;
@@ -36,11 +36,11 @@ describe('the members that the journal reports for a given time', () => {
   it('are the current members, if nothing has happened since', async () => {
     await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
-        const walk = new Walk(history);
-        const journal = journalOf(walk, journalEntriesMax);
-        const listed = [...walk.members].filter(([, { memberState }]) => memberState !== 'none');
-        expect(membersAt(journal, walk.now)).toEqual(new Map(listed));
-        expect(membersAt(journal, walk.now + 1e9)).toEqual(new Map(listed));
+        const model = new HistoryModel(history);
+        const journal = journalOf(model, journalEntriesMax);
+        const listed = [...model.members].filter(([, { memberState }]) => memberState !== 'none');
+        expect(membersAt(journal, model.now)).toEqual(new Map(listed));
+        expect(membersAt(journal, model.now + 1e9)).toEqual(new Map(listed));
       }),
       { numRuns: cases(200) },
     );
@@ -51,16 +51,16 @@ describe('a query of the history', () => {
   it('returns each stored fact once and in order, however it is split by names or kinds', async () => {
     await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
-        const walk = new Walk(history);
-        const journal = journalOf(walk, journalEntriesMax);
+        const model = new HistoryModel(history);
+        const journal = journalOf(model, journalEntriesMax);
         const all = historyOf(journal);
-        expect(all.map(({ fact }) => fact)).toMatchObject(walk.facts.slice(-journalEntriesMax));
+        expect(all.map(({ fact }) => fact)).toMatchObject(model.facts.slice(-journalEntriesMax));
         const byName = Map.groupBy(all, ({ fact }) => fact.name);
         for (const name of ['a', 'b', 'c', 'nobody'])
           expect(historyOf(journal, { name })).toEqual(byName.get(name) ?? []);
         for (const [kind, entries] of Map.groupBy(all, ({ fact }) => fact.kind))
           expect(historyOf(journal, { kinds: [kind] })).toEqual(entries);
-        expect(historyOf(journal, { kinds: walk.facts.map(({ kind }) => kind) })).toEqual(all);
+        expect(historyOf(journal, { kinds: model.facts.map(({ kind }) => kind) })).toEqual(all);
         expect(historyOf(journal, { kinds: [] })).toEqual([]);
       }),
       { numRuns: cases(200) },
@@ -70,7 +70,7 @@ describe('a query of the history', () => {
   it('begins with the facts of the given millisecond, and leaves out the earlier ones', async () => {
     await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
-        const journal = journalOf(new Walk(history), journalEntriesMax);
+        const journal = journalOf(new HistoryModel(history), journalEntriesMax);
         let rest = historyOf(journal);
         for (const [at, entries] of Map.groupBy(rest, ({ fact }) => fact.at)) {
           expect(historyOf(journal, { since: at })).toEqual(rest);
@@ -90,7 +90,7 @@ describe('a query of the history', () => {
         fc.option(fc.constantFrom('a', 'b', 'nobody'), { nil: undefined }),
         fc.option(fc.integer({ min: 1_000_000, max: 1_030_000 }), { nil: undefined }),
         (history, journalEntriesMax, name, since) => {
-          const journal = journalOf(new Walk(history), journalEntriesMax);
+          const journal = journalOf(new HistoryModel(history), journalEntriesMax);
           const found = (options: HistoryOptions) => new Set(historyOf(journal, options));
           const kinds = ['node-joined', 'member-failed'] as const;
           const common = found({ name }).intersection(found({ since }));
@@ -109,11 +109,11 @@ describe('the reasons for a status', () => {
   it('are a few stored facts, in order, that explain the current status', async () => {
     await fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
-        const walk = new Walk(history);
-        const journal = journalOf(walk, journalEntriesMax);
+        const model = new HistoryModel(history);
+        const journal = journalOf(model, journalEntriesMax);
         for (const name of ['a', 'b', 'c', 'nobody']) {
           const { status, since, chain, gaps } = reasonsFor(journal, name, 'z');
-          const member = walk.members.get(name);
+          const member = model.members.get(name);
           const isListed = member !== undefined && member.memberState !== 'none';
           expect(isListed ? [member.status] : ['reaped', 'unknown']).toContain(status);
           expect(since === undefined).toBe(status === 'unknown');
@@ -138,11 +138,11 @@ function attempt(call: () => unknown): unknown {
   }
 }
 
-function journalOf(walk: Walk, journalEntriesMax: number): Journal {
+function journalOf(model: HistoryModel, journalEntriesMax: number): Journal {
   const journal = new Journal({ journalEntriesMax });
   const address = { ip: '127.0.0.9', port: 7_946 };
-  for (const fact of walk.facts) {
-    // Walks know of disputes, but not between whom.
+  for (const fact of model.facts) {
+    // The model knows of disputes, but not between whom.
     const isDispute = fact.kind === 'name-conflicted';
     journal.append(isDispute ? { ...fact, existing: address, other: address } : fact);
   }

@@ -12,7 +12,7 @@ import { lifecycleStateOf } from '../../../src/model/members/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { FakeNode } from '../../support/fakes/fake-node.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 const name = 'a';
 
@@ -34,15 +34,15 @@ it('every stream shows only the changes of status that lifecycleMachine allows',
     fc.property(lives, async (life) => {
       const view = new MemberView();
       const seen = await subscribe(view);
-      const walk = new Walk();
+      const model = new HistoryModel();
       const states = ['none'];
       for (const stimulus of life) {
-        walk.take(stimulus);
-        const facts = walk.facts.splice(0);
+        model.take(stimulus);
+        const facts = model.facts.splice(0);
         for (const fact of facts) view.apply([fact]);
         // A forced leave with `prune` is a leave and a removal.
         if (facts.some(({ kind }) => kind === 'member-left')) states.push('left');
-        states.push(lifecycleStateOf(walk.members.get(name)));
+        states.push(lifecycleStateOf(model.members.get(name)));
       }
       const path = distinct(states);
       const steps = path.slice(1).map((to, index) => `${path[index]} > ${to}`);

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/model/members/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 describe('the streams of members', () => {
   it('give a subscriber the current status of every member', async () => {
@@ -22,11 +22,11 @@ describe('the streams of members', () => {
         let present: readonly Member[] = [];
         view.members$.subscribe((members) => (present = members));
 
-        const walk = new Walk(heard);
-        for (const fact of walk.facts) view.apply([fact]);
+        const model = new HistoryModel(heard);
+        for (const fact of model.facts) view.apply([fact]);
         expect(statuses).toEqual(statusesOf(view));
-        for (const stimulus of missed) walk.take(stimulus);
-        view.reset({ members: [...walk.members.values()] }, walk.now);
+        for (const stimulus of missed) model.take(stimulus);
+        view.reset({ members: [...model.members.values()] }, model.now);
         expect(surprises).toEqual([]);
         expect(statuses).toEqual(statusesOf(view));
         expect(present).toEqual([...view.members.values()]);

@@ -19,15 +19,15 @@ import {
   failed,
   joined,
   left,
-  openWorld,
+  openFixture,
   path,
   replayOptions,
   replayed,
   text,
 } from '../../support/snapshot/snapshot-fixture.ts';
-import type { World, WorldOptions } from '../../support/snapshot/snapshot-fixture.ts';
+import type { SnapshotFixture, FixtureOptions } from '../../support/snapshot/snapshot-fixture.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 import { forgedNames, textOf } from './histories.ts';
 
 /** What happens to a node that keeps a snapshot. */
@@ -97,7 +97,7 @@ describe('a node that is killed', () => {
     const many = await draw(lives, { numRuns: 25 });
     let compactions = 0;
     for (const life of many)
-      compactions += (await run(life, Infinity)).world.file.stats.compactions;
+      compactions += (await run(life, Infinity)).fixture.file.stats.compactions;
     expect(compactions).toBeGreaterThan(25);
   });
 
@@ -110,7 +110,7 @@ describe('a node that is killed', () => {
     ]);
     for (const rejoinAfterLeave of [false, true]) {
       const life = { actions, leavesAtEnd: true, rejoinAfterLeave };
-      expect((await run(life, Infinity)).world.file.stats.compactions).toBe(2);
+      expect((await run(life, Infinity)).fixture.file.stats.compactions).toBe(2);
       const cost = await costOf(life);
       for (let budget = 1; budget <= cost; budget += 1) await killedAt(life, budget);
     }
@@ -138,29 +138,29 @@ describe('after a disk has failed for a while', () => {
   it('the snapshot catches up with all that the node knows', async () => {
     await fc.assert(
       fc.property(lives, troubles, async (life, all) => {
-        const world = await openWorld(new MemoryDisk(), optionsOf(life));
+        const fixture = await openFixture(new MemoryDisk(), optionsOf(life));
         const moments: Members[] = [{}];
         for (const [index, action] of life.actions.entries()) {
           for (const { before, broken, room } of all) {
             if (before !== index) continue;
-            world.disk.broken.clear();
-            for (const operation of broken) world.disk.broken.add(operation);
-            world.disk.room = room;
+            fixture.disk.broken.clear();
+            for (const operation of broken) fixture.disk.broken.add(operation);
+            fixture.disk.room = room;
           }
-          await act(world, action, moments);
+          await act(fixture, action, moments);
           // Whatever is in the file was so at some time.
-          expect(moments.map(asText)).toContain(asText(world.state.nodes));
+          expect(moments.map(asText)).toContain(asText(fixture.state.nodes));
         }
-        world.disk.broken.clear();
-        world.disk.room = Infinity;
-        await world.pass(2 * recoveryIntervalMs);
-        const { memberTime, eventTime, queryTime } = world.clocks;
-        expect(world.state).toEqual({
+        fixture.disk.broken.clear();
+        fixture.disk.room = Infinity;
+        await fixture.pass(2 * recoveryIntervalMs);
+        const { memberTime, eventTime, queryTime } = fixture.clocks;
+        expect(fixture.state).toEqual({
           nodes: moments.at(-1),
           clocks: [memberTime, eventTime, queryTime],
         });
-        expect(world.file.stats.isBehind).toBe(false);
-        expect([...world.disk.files.keys()]).toEqual([path]);
+        expect(fixture.file.stats.isBehind).toBe(false);
+        expect([...fixture.disk.files.keys()]).toEqual([path]);
       }),
       { numRuns: cases(60) },
     );
@@ -172,7 +172,7 @@ describe('the snapshot writer', () => {
     const compactAt = fc.array(fc.nat({ max: 60 }), { maxLength: 10 });
     await fc.assert(
       fc.property(histories, compactAt, fc.boolean(), (history, cuts, comesToNothing) => {
-        const walk = new Walk();
+        const model = new HistoryModel();
         const writer = new SnapshotWriter(
           replaySnapshot(new Uint8Array(0), replayOptions),
           replayOptions,
@@ -180,16 +180,16 @@ describe('the snapshot writer', () => {
         let file = '';
         let facts = 0;
         for (const [index, stimulus] of history.entries()) {
-          walk.take(stimulus);
-          for (const fact of walk.facts.slice(facts)) writer.fact(fact);
-          facts = walk.facts.length;
+          model.take(stimulus);
+          for (const fact of model.facts.slice(facts)) writer.fact(fact);
+          facts = model.facts.length;
           if (cuts.includes(index)) {
             const compaction = writer.compact();
             if (comesToNothing) compaction.undo();
             else file = [...compaction.text].join('');
           }
           file += writer.take();
-          const here = [...walk.members.values()].filter(
+          const here = [...model.members.values()].filter(
             ({ memberState }) => memberState === 'alive' || memberState === 'leaving',
           );
           const expected = Object.fromEntries(here.map((member) => [member.name, textOf(member)]));
@@ -204,11 +204,11 @@ describe('the snapshot writer', () => {
 
 /** Kills a life there, looks at what it leaves, and lets another go on from it. */
 async function killedAt(life: Life, budget: number): Promise<void> {
-  const { world, moments, safe } = await run(life, budget);
-  const disk = world.disk.afterKill();
+  const { fixture, moments, safe } = await run(life, budget);
+  const disk = fixture.disk.afterKill();
   const found = replayed(disk.bytes(path), life.rejoinAfterLeave);
   expect(moments.slice(safe).map(asText)).toContain(asText(found.nodes));
-  const next = await openWorld(disk, optionsOf(life));
+  const next = await openFixture(disk, optionsOf(life));
   await next.tell(joined('next', at(5)));
   await next.file.close();
   expect(next.state).toEqual({
@@ -220,15 +220,15 @@ async function killedAt(life: Life, budget: number): Promise<void> {
 /** What a life that is not killed spends of its budget. */
 async function costOf(life: Life): Promise<number> {
   const budget = 1_000_000;
-  return budget - (await run(life, budget)).world.disk.budget;
+  return budget - (await run(life, budget)).fixture.disk.budget;
 }
 
-function optionsOf({ rejoinAfterLeave }: Life): WorldOptions {
+function optionsOf({ rejoinAfterLeave }: Life): FixtureOptions {
   return { rejoinAfterLeave, compactBytesMin: 100 };
 }
 
 interface Outcome {
-  readonly world: World;
+  readonly fixture: SnapshotFixture;
   /** The members after each change. */
   readonly moments: readonly Members[];
   /** The last of them that must have been on the disk before the end. */
@@ -239,24 +239,24 @@ type Members = Readonly<Record<string, string>>;
 
 /** Runs a life until its budget is spent. */
 async function run(life: Life, budget: number): Promise<Outcome> {
-  const world = await openWorld(new MemoryDisk(), optionsOf(life));
-  world.disk.budget = budget;
+  const fixture = await openFixture(new MemoryDisk(), optionsOf(life));
+  fixture.disk.budget = budget;
   const moments: Members[] = [{}];
   let safe = 0;
   for (const action of [...life.actions, ...(life.leavesAtEnd ? [leave] : [])]) {
     const before = moments.length - 1;
-    await act(world, action, moments, life.rejoinAfterLeave);
-    if (world.disk.budget <= 0) return { world, moments, safe };
+    await act(fixture, action, moments, life.rejoinAfterLeave);
+    if (fixture.disk.budget <= 0) return { fixture, moments, safe };
     if (action.kind === 'pass' && action.ms >= 500) safe = before;
   }
-  return { world, moments, safe };
+  return { fixture, moments, safe };
 }
 
 const leave: Action = { kind: 'leave' };
 
 /** Lets something happen, and says who is there after it. */
 async function act(
-  world: World,
+  fixture: SnapshotFixture,
   action: Action,
   moments: Members[],
   rejoinAfterLeave = false,
@@ -271,16 +271,16 @@ async function act(
       if (kind !== 'joined') delete members[name];
       else if (isWritable) members[name] = `127.0.0.1:${port}`;
       moments.push(members);
-      return world.tell(factsOf(action));
+      return fixture.tell(factsOf(action));
     }
     case 'time':
-      return world.tell([], { [action.of]: world.clocks[action.of] + 1 });
+      return fixture.tell([], { [action.of]: fixture.clocks[action.of] + 1 });
     case 'pass':
-      return world.pass(action.ms);
+      return fixture.pass(action.ms);
     case 'leave':
       moments.push(rejoinAfterLeave ? members : {});
-      world.file.leave();
-      return world.tell([]);
+      fixture.file.leave();
+      return fixture.tell([]);
     default:
       action satisfies never;
   }

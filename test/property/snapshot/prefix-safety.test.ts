@@ -13,7 +13,7 @@ import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
 import {
   at,
   joined,
-  openWorld,
+  openFixture,
   path,
   plain,
   replayOptions,
@@ -55,13 +55,13 @@ describe('a snapshot file that is cut off at any byte', () => {
         const file = fileOf(history);
         for (let length = 0; length <= file.length; length += 1) {
           const disk = new MemoryDisk();
-          const world = await openWorld(disk);
+          const fixture = await openFixture(disk);
           (disk.files.get(path) as { bytes: Buffer }).bytes = file.subarray(0, length);
-          await world.open();
-          for (const fact of joined('new one', at(1))) world.file.fact(fact);
-          await world.file.close();
+          await fixture.open();
+          for (const fact of joined('new one', at(1))) fixture.file.fact(fact);
+          await fixture.file.close();
           const before = plain(replaySnapshot(file.subarray(0, length), replayOptions));
-          expect(world.state).toEqual({
+          expect(fixture.state).toEqual({
             nodes: { ...before.nodes, 'new one': '127.0.0.1:1' },
             clocks: before.clocks,
           });

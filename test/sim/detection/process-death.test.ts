@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 import falseDeaths from '../../../stress/false-deaths.ts';
-import { torment } from '../../support/simulation/torment.ts';
+import { injectFaults } from '../../support/simulation/inject-faults.ts';
 
 /** Long enough for all to hold their tethers. */
 const settleMs = 10_000;
@@ -132,7 +132,7 @@ describe('a process that lives', () => {
 
   it.each([10, 11, 12])('is never found dead in three minutes of faults (seed %i)', (seed) => {
     const simulation = settled({ nodes: 20, seed, trace: 'full' });
-    const deaths = torment(simulation, seed, 180_000);
+    const deaths = injectFaults(simulation, seed, 180_000);
     const found = foundDead(simulation);
     // Some were, else this shows nothing; and each had died a moment before.
     expect(found.length).toBeGreaterThan(0);

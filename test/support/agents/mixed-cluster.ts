@@ -2,7 +2,7 @@
 
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { at, embed, observers } from '../nodes/embedded.ts';
-import type { Crew } from '../processes/crew.ts';
+import type { Resources } from '../processes/resources.ts';
 import { startGoAgent } from './go-agent.ts';
 import type { GoAgent } from './go-agent.ts';
 import type { Peer } from '../machine/peers.ts';
@@ -37,15 +37,15 @@ export interface MixedCluster {
  * tenth message, which for a query is not made up for.
  */
 export async function startMixedCluster(
-  crew: Crew,
+  resources: Resources,
   options: MixedClusterOptions,
 ): Promise<MixedCluster> {
   const { handlers = [], ...common } = options;
-  const go1 = await startGoHearer(crew, 'go-1', { ...common, handlers });
-  const folkmoot1 = await startFolkmootHearer(crew, 'moot-1', common);
+  const go1 = await startGoHearer(resources, 'go-1', { ...common, handlers });
+  const folkmoot1 = await startFolkmootHearer(resources, 'moot-1', common);
   await folkmoot1.node.join([go1.agent.address]);
-  const go2 = await startGoHearer(crew, 'go-2', { ...common, join: [at(folkmoot1.node)] });
-  const folkmoot2 = await startFolkmootHearer(crew, 'moot-2', common);
+  const go2 = await startGoHearer(resources, 'go-2', { ...common, join: [at(folkmoot1.node)] });
+  const folkmoot2 = await startFolkmootHearer(resources, 'moot-2', common);
   await folkmoot2.node.join([go2.agent.address]);
   const everybody = [go1.agent, go2.agent, ...observers(folkmoot1.node, folkmoot2.node)];
   await allSee(everybody, aliveView(everybody), 60_000);
@@ -58,12 +58,12 @@ export async function startMixedCluster(
 
 /** A Go agent, and what it tells its handlers from before its first join on. */
 export async function startGoHearer(
-  crew: Crew,
+  resources: Resources,
   name: string,
   options: MixedClusterOptions & { readonly join?: readonly string[] },
 ): Promise<Hearer & { readonly agent: GoAgent }> {
   const { peer, encrypt, handlers, join = [] } = options;
-  const agent = crew.add(
+  const agent = resources.add(
     await startGoAgent({
       peer,
       name,
@@ -80,12 +80,12 @@ export async function startGoHearer(
 
 /** A Folkmoot node, in this process, and what it is told from its start on. */
 export async function startFolkmootHearer(
-  crew: Crew,
+  resources: Resources,
   name: string,
   { encrypt, node: options = {} }: Pick<MixedClusterOptions, 'encrypt' | 'node'>,
 ): Promise<Hearer & { readonly node: FolkmootNode }> {
   const own = { profile: 'lan', tags: { role: 'moot' }, encryptKey: encrypt, ...options } as const;
-  const node = crew.add(await embed(name, own));
+  const node = resources.add(await embed(name, own));
   const lines: string[] = [];
   node.event$.subscribe((event) => {
     lines.push(`${event.name} ${Buffer.from(event.payload).toString()}`);

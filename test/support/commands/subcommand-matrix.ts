@@ -2,7 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 
-import type { Crew } from '../processes/crew.ts';
+import type { Resources } from '../processes/resources.ts';
 import { startGoAgent } from '../agents/go-agent.ts';
 import type { GoAgent } from '../agents/go-agent.ts';
 import { startFolkmootAgent } from '../agents/folkmoot-agent.ts';
@@ -49,8 +49,11 @@ export class SubcommandMatrix {
     this.folkmoot = folkmoot;
   }
 
-  static async start(crew: Crew, peer: Peer): Promise<SubcommandMatrix> {
-    const [go, folkmoot] = await Promise.all([startGoSide(crew, peer), startFolkmootSide(crew)]);
+  static async start(resources: Resources, peer: Peer): Promise<SubcommandMatrix> {
+    const [go, folkmoot] = await Promise.all([
+      startGoSide(resources, peer),
+      startFolkmootSide(resources),
+    ]);
     const matrix = new SubcommandMatrix(peer, go, folkmoot);
     await matrix.lists(3, '-status=alive');
     // By then each has been probed, and `rtt` knows where it is.
@@ -113,16 +116,20 @@ export function isReading([subcommand = '']: readonly string[]): boolean {
   return ['members', 'query', 'reachability', 'rtt', 'info'].includes(subcommand);
 }
 
-async function startGoSide(crew: Crew, peer: Peer): Promise<Side<GoAgent>> {
+async function startGoSide(resources: Resources, peer: Peer): Promise<Side<GoAgent>> {
   const options = { peer, encrypt: firstKey, profile: 'lan' } as const;
-  const a = crew.add(await startGoAgent({ ...options, name: 'a', tags: tags.a, config: plain }));
+  const a = resources.add(
+    await startGoAgent({ ...options, name: 'a', tags: tags.a, config: plain }),
+  );
   const later = { ...options, join: [a.address] };
-  const b = crew.add(await startGoAgent({ ...later, name: 'b', tags: tags.b, config: answering }));
-  return [a, b, crew.add(await startGoAgent({ ...later, name: 'c', config: plain }))];
+  const b = resources.add(
+    await startGoAgent({ ...later, name: 'b', tags: tags.b, config: answering }),
+  );
+  return [a, b, resources.add(await startGoAgent({ ...later, name: 'c', config: plain }))];
 }
 
-async function startFolkmootSide(crew: Crew): Promise<Side<FolkmootAgent>> {
-  const folder = crew.add(temporaryFolder()).path;
+async function startFolkmootSide(resources: Resources): Promise<Side<FolkmootAgent>> {
+  const folder = resources.add(temporaryFolder()).path;
   const start = async (
     name: string,
     flags: readonly string[],
@@ -132,7 +139,7 @@ async function startFolkmootSide(crew: Crew): Promise<Side<FolkmootAgent>> {
     const keyring = `${folder}/${name}.json`;
     await writeFile(keyring, JSON.stringify([firstKey]));
     const all = ['-profile=lan', `-keyring-file=${keyring}`, ...flags];
-    return crew.add(await startFolkmootAgent({ name, flags: all, config }));
+    return resources.add(await startFolkmootAgent({ name, flags: all, config }));
   };
   const tagged = (of: Readonly<Record<string, string>>): readonly string[] =>
     Object.entries(of).map(([key, value]) => `-tag=${key}=${value}`);

@@ -55,7 +55,7 @@ export interface Put {
   readonly awaitSpread: boolean;
 }
 
-export class Stage {
+export class RegistrarFixture {
   readonly clock = new ManualClock(1_000_000);
   readonly puts: Put[] = [];
   readonly asked: CheckRun[] = [];
@@ -129,7 +129,7 @@ function textOf(id: string, body: Uint8Array | null): string {
 }
 
 /** A probe that ends when its signal is aborted, `lateMs` after that. */
-export function hanging(clock: ManualClock, lateMs = 0): Stage['does'] {
+export function hanging(clock: ManualClock, lateMs = 0): RegistrarFixture['does'] {
   return (_, signal) =>
     new Promise((resolve) => {
       signal.addEventListener('abort', () => clock.setTimeout(() => resolve(bad), lateMs));

@@ -11,7 +11,7 @@ export interface TemporaryFolder extends Disposable, AsyncDisposable {
 
 const withContents = { recursive: true, force: true };
 
-/** An empty folder for `using`, or for a `Crew`. */
+/** An empty folder for `using`, or for `Resources`. */
 export function temporaryFolder(parent?: string): TemporaryFolder {
   const path = makeFolder(parent);
   return {

@@ -65,27 +65,27 @@ export function left(name: string): readonly Fact[] {
   return [{ kind: 'member-left', ...about, statusTime: 0, forced: false }];
 }
 
-export type WorldOptions = Partial<SnapshotFileOptions>;
+export type FixtureOptions = Partial<SnapshotFileOptions>;
 
 /** Opens the file; every change of the world lets the disk finish what it began. */
-export async function openWorld(
+export async function openFixture(
   disk = new MemoryDisk(),
-  options: WorldOptions = {},
-): Promise<World> {
-  const world = new World(disk, options);
-  await world.open();
-  return world;
+  options: FixtureOptions = {},
+): Promise<SnapshotFixture> {
+  const fixture = new SnapshotFixture(disk, options);
+  await fixture.open();
+  return fixture;
 }
 
-export class World {
+export class SnapshotFixture {
   readonly disk: MemoryDisk;
   readonly notes: Note[] = [];
   now = 1_000_000;
   clocks: SnapshotClocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
-  readonly #options: WorldOptions;
+  readonly #options: FixtureOptions;
   #file: SnapshotFile | undefined;
 
-  constructor(disk: MemoryDisk, options: WorldOptions) {
+  constructor(disk: MemoryDisk, options: FixtureOptions) {
     this.disk = disk;
     this.#options = options;
   }

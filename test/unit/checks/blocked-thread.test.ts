@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
-import { hanging, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import { hanging, RegistrarFixture, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const probe = { kind: 'http', url: 'http://127.0.0.1/', headers: {} } as CheckSpec['probe'];
 const health = { ...tcp, name: 'health', probe };
@@ -17,17 +17,17 @@ const loop = {
 
 /** Blocks the thread for good. Returns the checks as they are published after each of these times. */
 async function publishedAfter(checks: CheckSpec[], seconds: number[], blockedBeforeMs = 0) {
-  const stage = new Stage();
+  const fixture = new RegistrarFixture();
   const beat = new SharedArrayBuffer(32);
-  await stage.registrar.request({ kind: 'watch-main', beat, beatIntervalMs: 100 });
-  stage.hrtimeNs = BigInt(blockedBeforeMs) * 1_000_000n;
-  await stage.register(checks, { port: 80 });
-  stage.does = hanging(stage.clock);
+  await fixture.registrar.request({ kind: 'watch-main', beat, beatIntervalMs: 100 });
+  fixture.hrtimeNs = BigInt(blockedBeforeMs) * 1_000_000n;
+  await fixture.register(checks, { port: 80 });
+  fixture.does = hanging(fixture.clock);
   const seen: string[] = [];
   for (let second = 1; second <= Math.max(...seconds); second += 1) {
-    stage.hrtimeNs += 1_000_000_000n;
-    await stage.clock.advance(1_000);
-    const shown = stage.record?.checks.map(({ status, notes = '' }) => `${status}${notes}`);
+    fixture.hrtimeNs += 1_000_000_000n;
+    await fixture.clock.advance(1_000);
+    const shown = fixture.record?.checks.map(({ status, notes = '' }) => `${status}${notes}`);
     if (seconds.includes(second)) seen.push(String(shown));
   }
   return seen;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BeatWatch } from '../../../src/checks/main-beat.ts';
-import { Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import { RegistrarFixture, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const nsPerMs = 1_000_000n;
 const eventLoop = {
@@ -26,17 +26,17 @@ function memory() {
 
 describe('the event loop check', () => {
   it('follows the delay of the main thread, while it is blocked and after', async () => {
-    const stage = new Stage();
+    const fixture = new RegistrarFixture();
     const main = memory();
     const watch = { kind: 'watch-main', beat: main.buffer, beatIntervalMs: 100 } as const;
-    await stage.registrar.request(watch);
-    await stage.register([eventLoop]);
+    await fixture.registrar.request(watch);
+    await fixture.register([eventLoop]);
     const seen: string[] = [];
     const second = async (ranAtMs: number): Promise<void> => {
-      stage.hrtimeNs += 1000n * nsPerMs;
+      fixture.hrtimeNs += 1000n * nsPerMs;
       main.ranAt(ranAtMs);
-      await stage.clock.advance(1000);
-      seen.push(stage.texts.at(-1)?.split('=')[1] ?? '');
+      await fixture.clock.advance(1000);
+      seen.push(fixture.texts.at(-1)?.split('=')[1] ?? '');
     };
     await second(1000);
     // Blocked from 1,000 on, for four seconds.
@@ -49,24 +49,24 @@ describe('the event loop check', () => {
     await second(6000);
     await second(7000);
     expect(seen.join(' ')).toBe('passing warning warning warning critical critical passing');
-    await stage.registrar.close();
+    await fixture.registrar.close();
   });
 
   it('says how late the main thread was', async () => {
-    const stage = new Stage();
+    const fixture = new RegistrarFixture();
     const main = memory();
-    await stage.registrar.request({ kind: 'watch-main', beat: main.buffer, beatIntervalMs: 100 });
-    await stage.register([eventLoop]);
+    await fixture.registrar.request({ kind: 'watch-main', beat: main.buffer, beatIntervalMs: 100 });
+    await fixture.register([eventLoop]);
     main.late(700);
-    await stage.clock.advance(1000);
-    const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
+    await fixture.clock.advance(1000);
+    const reply = await fixture.registrar.request({ kind: 'outputs', id: 'api-1' });
     expect(reply.ok && reply.outputs[0]?.output).toBe('the main thread was late by 700 ms at most');
   });
 
   it('is critical if the main thread sends no heartbeat', async () => {
-    const stage = new Stage();
-    await stage.register([eventLoop]);
-    const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
+    const fixture = new RegistrarFixture();
+    await fixture.register([eventLoop]);
+    const reply = await fixture.registrar.request({ kind: 'outputs', id: 'api-1' });
     expect(reply.ok && reply.outputs[0]?.output).toBe('the main thread is not watched');
   });
 });

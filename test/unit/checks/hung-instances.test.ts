@@ -4,25 +4,33 @@ import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import { BeatWriter } from '../../../src/checks/main-beat.ts';
-import { hanging, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import {
+  hanging,
+  registration,
+  RegistrarFixture,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 /** Lets a check hang while no other instance is healthy. Returns its status after each of five minutes. */
-async function statusesOf(spec: CheckSpec, each?: (stage: Stage, ms: number) => unknown) {
-  const stage = new Stage();
-  await register(stage, spec);
-  await stage.clock.advance(1_000);
-  stage.does = hanging(stage.clock);
+async function statusesOf(
+  spec: CheckSpec,
+  each?: (fixture: RegistrarFixture, ms: number) => unknown,
+) {
+  const fixture = new RegistrarFixture();
+  await register(fixture, spec);
+  await fixture.clock.advance(1_000);
+  fixture.does = hanging(fixture.clock);
   const statuses = [];
   for (let ms = 5_000; ms <= 300_000; ms += 5_000) {
-    await each?.(stage, ms);
-    await stage.clock.advance(5_000);
-    if (ms % 60_000 === 0) statuses.push(stage.texts.at(-1)?.split('=')[1]);
+    await each?.(fixture, ms);
+    await fixture.clock.advance(5_000);
+    if (ms % 60_000 === 0) statuses.push(fixture.texts.at(-1)?.split('=')[1]);
   }
-  expect(stage.notes.at(-1)?.text).toContain('critical');
+  expect(fixture.notes.at(-1)?.text).toContain('critical');
   return statuses.join(' ');
 }
 
-function register({ registrar }: Stage, spec: CheckSpec) {
+function register({ registrar }: RegistrarFixture, spec: CheckSpec) {
   const needed = { ...registration([spec], { port: 80 }), isNeeded: true };
   return registrar.request({ kind: 'register', registration: needed });
 }
@@ -37,15 +45,15 @@ it('a long interval does not keep a hung instance from turning critical', async 
 });
 
 it('replacing a check again and again does not keep a hung instance from turning critical', async () => {
-  const replace = (stage: Stage, ms: number) =>
-    ms % 50_000 === 0 && register(stage, { ...tcp, notes: `at ${ms}` });
+  const replace = (fixture: RegistrarFixture, ms: number) =>
+    ms % 50_000 === 0 && register(fixture, { ...tcp, notes: `at ${ms}` });
   expect(await statusesOf(tcp, replace)).toBe('warning warning warning critical critical');
 });
 
 it('a saturated main thread does not extend a timeout for ever', async () => {
   const probe = { kind: 'http', url: 'http://127.0.0.1/', headers: {} } as CheckSpec['probe'];
   const writer = new BeatWriter(100);
-  const work = ({ registrar }: Stage, ms: number) => {
+  const work = ({ registrar }: RegistrarFixture, ms: number) => {
     writer.beat({ activeMs: 100 * ms, steps: ms });
     return registrar.request({ kind: 'watch-main', beat: writer.buffer, beatIntervalMs: 100 });
   };

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { betterDelayMsMax, worseDelayMsMax } from '../../../src/checks/pending-results.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import type { CheckStatus } from '../../../src/model/services/service.ts';
-import { hanging, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import { hanging, RegistrarFixture, tcp } from '../../support/fakes/registrar-fixture.ts';
 
 const ttl: CheckSpec = {
   ...tcp,
@@ -16,14 +16,14 @@ const ttl: CheckSpec = {
 };
 
 async function storing(initialStatus: CheckStatus) {
-  const stage = new Stage();
-  const { registrar } = stage;
+  const fixture = new RegistrarFixture();
+  const { registrar } = fixture;
   const taken = registrar.request({ kind: 'take-results' });
-  await stage.register([{ ...ttl, initialStatus }]);
+  await fixture.register([{ ...ttl, initialStatus }]);
   const report = (status: CheckStatus) =>
     registrar.request({ kind: 'report', id: 'api-1', check: 'ttl', status, output: 'so' });
-  const published = () => stage.texts.at(-1)?.split('=')[1];
-  return { stage, registrar, taken, report, published };
+  const published = () => fixture.texts.at(-1)?.split('=')[1];
+  return { fixture, registrar, taken, report, published };
 }
 
 describe('a new status', () => {
@@ -53,11 +53,11 @@ describe('a new status', () => {
     ['passing', 'critical', worseDelayMsMax],
     ['critical', 'passing', betterDelayMsMax],
   ] as const)('goes from %s to %s after %i ms if the disk is stuck', async (before, status, ms) => {
-    const { stage, report, published } = await storing(before);
+    const { fixture, report, published } = await storing(before);
     void report(status);
-    await stage.clock.advance(ms - 1);
+    await fixture.clock.advance(ms - 1);
     expect(published()).toBe(before);
-    await stage.clock.advance(1);
+    await fixture.clock.advance(1);
     expect(published()).toBe(status);
   });
 
@@ -71,29 +71,29 @@ describe('a new status', () => {
   });
 
   it('is never shown as passing if the check has failed again meanwhile', async () => {
-    const { stage, report } = await storing('critical');
+    const { fixture, report } = await storing('critical');
     const reports = Promise.all([report('passing'), report('critical')]);
-    await stage.clock.advance(betterDelayMsMax);
+    await fixture.clock.advance(betterDelayMsMax);
     await reports;
-    expect(stage.texts.join()).not.toContain('passing');
+    expect(fixture.texts.join()).not.toContain('passing');
   });
 });
 
 it('checks that hang take a quarter of the descriptors, and all get their turn', async () => {
-  const stage = new Stage({ descriptorsMax: 200 });
-  stage.does = hanging(stage.clock);
+  const fixture = new RegistrarFixture({ descriptorsMax: 200 });
+  fixture.does = hanging(fixture.clock);
   const checks = Array.from({ length: 120 }, (_, at) => ({
     ...tcp,
     name: `c${at}`,
     intervalMs: 1e6,
   }));
-  await stage.register(checks);
-  await stage.clock.advance(tcp.timeoutMs - 1);
-  expect(stage.running).toBe(50);
-  expect(stage.notes).toMatchObject([{ level: 'warn', fields: { lacking: 'descriptors' } }]);
-  await stage.clock.advance(2 * tcp.timeoutMs);
-  expect(stage.signals.length).toBeGreaterThanOrEqual(120);
-  void stage.registrar.close();
-  await stage.clock.advance(tcp.timeoutMs);
-  expect(stage.running).toBe(0);
+  await fixture.register(checks);
+  await fixture.clock.advance(tcp.timeoutMs - 1);
+  expect(fixture.running).toBe(50);
+  expect(fixture.notes).toMatchObject([{ level: 'warn', fields: { lacking: 'descriptors' } }]);
+  await fixture.clock.advance(2 * tcp.timeoutMs);
+  expect(fixture.signals.length).toBeGreaterThanOrEqual(120);
+  void fixture.registrar.close();
+  await fixture.clock.advance(tcp.timeoutMs);
+  expect(fixture.running).toBe(0);
 });

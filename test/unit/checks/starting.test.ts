@@ -10,60 +10,60 @@ import {
   good,
   hanging,
   registration,
-  Stage,
+  RegistrarFixture,
   tcp,
 } from '../../support/fakes/registrar-fixture.ts';
 
 const many = (count: number, spec: CheckSpec) =>
   Array.from({ length: count }, (_, index) => ({ ...spec, name: `tcp-${index}` }));
 
-function failing(): Stage {
-  const stage = new Stage();
-  stage.does = () => Promise.resolve(bad);
-  return stage;
+function failing(): RegistrarFixture {
+  const fixture = new RegistrarFixture();
+  fixture.does = () => Promise.resolve(bad);
+  return fixture;
 }
 
 describe('a check that has not passed yet', () => {
   it.each([0, 499, 7_010, 100_000])(
     'passes within a second if its service listens at %i ms',
     async (ms) => {
-      const stage = failing();
-      await stage.register();
-      await stage.clock.advance(ms);
-      stage.does = () => Promise.resolve(good);
-      await stage.clock.advance(500);
-      expect(stage.texts.at(-1)).toBe('api-1: serving tcp=passing');
+      const fixture = failing();
+      await fixture.register();
+      await fixture.clock.advance(ms);
+      fixture.does = () => Promise.resolve(good);
+      await fixture.clock.advance(500);
+      expect(fixture.texts.at(-1)).toBe('api-1: serving tcp=passing');
     },
   );
 
   it('keeps to its interval once it has passed, also when it fails again', async () => {
-    const stage = new Stage();
-    await stage.register();
-    stage.does = () => Promise.resolve(bad);
-    await stage.clock.advance(60_000);
-    expect(stage.texts.at(-1)).toBe('api-1: serving tcp=critical');
-    expect(stage.signals.length).toBe(7);
+    const fixture = new RegistrarFixture();
+    await fixture.register();
+    fixture.does = () => Promise.resolve(bad);
+    await fixture.clock.advance(60_000);
+    expect(fixture.texts.at(-1)).toBe('api-1: serving tcp=critical');
+    expect(fixture.signals.length).toBe(7);
   });
 
   it('keeps to its interval after two minutes', async () => {
-    const stage = failing();
-    await stage.register();
-    await stage.clock.advance(180_000);
-    expect(stage.signals.length).toBe(1 + checkStartRunsMax + 6);
+    const fixture = failing();
+    await fixture.register();
+    await fixture.clock.advance(180_000);
+    expect(fixture.signals.length).toBe(1 + checkStartRunsMax + 6);
   });
 
   it('keeps to its interval if it is a script', async () => {
-    const stage = failing();
-    await stage.register([{ ...tcp, probe: { kind: 'script', command: ['false'] } }]);
-    await stage.clock.advance(20_000);
-    expect(stage.signals.length).toBe(3);
+    const fixture = failing();
+    await fixture.register([{ ...tcp, probe: { kind: 'script', command: ['false'] } }]);
+    await fixture.clock.advance(20_000);
+    expect(fixture.signals.length).toBe(3);
   });
 
   it('shares a budget of retries with all others', async () => {
-    const stage = failing();
-    await stage.register(many(100, tcp));
-    await stage.clock.advance(3_250);
-    const retries = stage.signals.length - 100;
+    const fixture = failing();
+    await fixture.register(many(100, tcp));
+    await fixture.clock.advance(3_250);
+    const retries = fixture.signals.length - 100;
     expect(retries).toBeGreaterThan(2 * checkRetriesPerSecondMax);
     expect(retries).toBeLessThanOrEqual(3 * checkRetriesPerSecondMax + 1);
   });
@@ -71,16 +71,16 @@ describe('a check that has not passed yet', () => {
 
 describe('checks that hang', () => {
   it('delay no check of another service', async () => {
-    const stage = new Stage();
-    await stage.register([{ ...tcp, intervalMs: 1_000, timeoutMs: 1_000, fall: 1 }]);
-    const hangs = hanging(stage.clock);
-    stage.does = (probe, signal) =>
+    const fixture = new RegistrarFixture();
+    await fixture.register([{ ...tcp, intervalMs: 1_000, timeoutMs: 1_000, fall: 1 }]);
+    const hangs = hanging(fixture.clock);
+    fixture.does = (probe, signal) =>
       probe.kind === 'tcp' && probe.port === 80 ? Promise.resolve(bad) : hangs(probe, signal);
     const probe = { kind: 'tcp', host: '127.0.0.1', port: 81 } as const;
-    await stage.register(many(200, { ...tcp, probe, timeoutMs: 25_000 }), { id: 'silent' });
-    await stage.clock.advance(1_000);
-    expect(stage.running).toBe(200);
-    expect(stage.texts.at(-1)).toBe('api-1: serving tcp=critical');
+    await fixture.register(many(200, { ...tcp, probe, timeoutMs: 25_000 }), { id: 'silent' });
+    await fixture.clock.advance(1_000);
+    expect(fixture.running).toBe(200);
+    expect(fixture.texts.at(-1)).toBe('api-1: serving tcp=critical');
   });
 });
 
@@ -93,54 +93,54 @@ describe('a check that is registered again', () => {
     probe: { kind: 'ttl', ttlMs },
   });
 
-  async function start(stage: Stage, spec: CheckSpec, from: Omit<CheckStart, 'name'>) {
+  async function start(fixture: RegistrarFixture, spec: CheckSpec, from: Omit<CheckStart, 'name'>) {
     const starts = [{ name: spec.name, ...from }];
-    await stage.registrar.request({
+    await fixture.registrar.request({
       kind: 'register',
       registration: { ...registration([spec]), starts },
     });
   }
 
-  async function expectCriticalAfter(stage: Stage, ms: number) {
-    await stage.clock.advance(ms - 1);
-    expect(stage.texts.filter((text) => text.includes('critical'))).toEqual([]);
-    await stage.clock.advance(1);
-    expect(stage.texts.at(-1)).toBe('api-1: serving ttl=critical');
+  async function expectCriticalAfter(fixture: RegistrarFixture, ms: number) {
+    await fixture.clock.advance(ms - 1);
+    expect(fixture.texts.filter((text) => text.includes('critical'))).toEqual([]);
+    await fixture.clock.advance(1);
+    expect(fixture.texts.at(-1)).toBe('api-1: serving ttl=critical');
   }
 
   it('keeps its status and output if it has changed, and its first result counts at once', async () => {
-    const stage = new Stage();
-    await stage.register();
+    const fixture = new RegistrarFixture();
+    await fixture.register();
     let end = (): void => undefined;
-    stage.does = () => new Promise((resolve) => (end = () => resolve(bad)));
-    await stage.register([{ ...tcp, fall: 5 }]);
-    expect(await stage.registrar.request({ kind: 'outputs', id: 'api-1' })).toMatchObject({
+    fixture.does = () => new Promise((resolve) => (end = () => resolve(bad)));
+    await fixture.register([{ ...tcp, fall: 5 }]);
+    expect(await fixture.registrar.request({ kind: 'outputs', id: 'api-1' })).toMatchObject({
       outputs: [{ status: 'passing', output: 'ok' }],
     });
     end();
-    await stage.clock.advance(0);
-    expect(stage.texts.at(-1)).toBe('api-1: serving tcp=critical');
+    await fixture.clock.advance(0);
+    expect(fixture.texts.at(-1)).toBe('api-1: serving tcp=critical');
   });
 
   it('begins its TTL anew if it is asked to', async () => {
-    const stage = new Stage();
-    await start(stage, ttl(4_000), { status: 'passing' });
-    await stage.clock.advance(3_000);
-    await start(stage, ttl(4_000), {});
-    await expectCriticalAfter(stage, 4_000);
+    const fixture = new RegistrarFixture();
+    await start(fixture, ttl(4_000), { status: 'passing' });
+    await fixture.clock.advance(3_000);
+    await start(fixture, ttl(4_000), {});
+    await expectCriticalAfter(fixture, 4_000);
   });
 
   it('has only the rest of a TTL that has begun before', async () => {
-    const stage = new Stage();
-    await start(stage, ttl(4_000), { status: 'passing', ttlLeftMs: 1_500 });
-    await expectCriticalAfter(stage, 1_500);
+    const fixture = new RegistrarFixture();
+    await start(fixture, ttl(4_000), { status: 'passing', ttlLeftMs: 1_500 });
+    await expectCriticalAfter(fixture, 1_500);
   });
 
   it('can have a TTL of a year', async () => {
-    const stage = new Stage();
+    const fixture = new RegistrarFixture();
     const yearMs = 365 * 24 * 3_600_000;
-    await start(stage, ttl(yearMs), { status: 'passing' });
-    await expectCriticalAfter(stage, yearMs);
+    await start(fixture, ttl(yearMs), { status: 'passing' });
+    await expectCriticalAfter(fixture, yearMs);
   });
 });
 

@@ -4,7 +4,12 @@ import { nodeRecordId } from '../../../src/model/services/service.ts';
 import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
 import { changesText, troubleAgeMs } from '../../../src/model/services/status-history.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
-import { refused, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import {
+  refused,
+  registration,
+  RegistrarFixture,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 const ttl = {
   ...tcp,
@@ -16,7 +21,7 @@ const ttl = {
 } as const;
 
 /** A second passes after each change. */
-class Owner extends Stage {
+class Owner extends RegistrarFixture {
   get history() {
     return decodeCheckOutputs(this.registrar.outputs('api-1') ?? new Uint8Array())?.history;
   }

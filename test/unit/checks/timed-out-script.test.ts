@@ -3,7 +3,13 @@
 import { expect, it } from 'vitest';
 
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
-import { bad, good, registration, Stage, tcp } from '../../support/fakes/registrar-fixture.ts';
+import {
+  bad,
+  good,
+  registration,
+  RegistrarFixture,
+  tcp,
+} from '../../support/fakes/registrar-fixture.ts';
 
 const script: CheckSpec = {
   ...tcp,
@@ -15,14 +21,14 @@ const remark = 'timed out: not done within 5000 ms';
 
 /** The script passes once. Its second run prints `printed`, and hangs. */
 async function timedOut(printed: string, { isNeeded = false, spec = script } = {}) {
-  const stage = new Stage();
-  const { registrar, clock } = stage;
+  const fixture = new RegistrarFixture();
+  const { registrar, clock } = fixture;
   await registrar.request({
     kind: 'register',
     registration: { ...registration([spec]), isNeeded },
   });
   await clock.advance(1_000);
-  stage.does = (_, signal, aborted) =>
+  fixture.does = (_, signal, aborted) =>
     new Promise((resolve) => {
       signal.addEventListener('abort', () => {
         aborted?.(printed);
@@ -34,16 +40,16 @@ async function timedOut(printed: string, { isNeeded = false, spec = script } = {
     const reply = await registrar.request({ kind: 'outputs', id: 'api-1' });
     return reply.ok ? reply.outputs[0] : undefined;
   };
-  return { stage, shown };
+  return { fixture, shown };
 }
 
 it('the output and the log have it, until the next result', async () => {
-  const { stage, shown } = await timedOut('asking the database\n');
+  const { fixture, shown } = await timedOut('asking the database\n');
   const output = `${remark}: asking the database`;
   expect(await shown()).toMatchObject({ status: 'critical', output });
-  expect(stage.notes.at(-1)?.fields).toMatchObject({ output });
-  stage.does = () => Promise.resolve(good);
-  await stage.clock.advance(10_000);
+  expect(fixture.notes.at(-1)?.fields).toMatchObject({ output });
+  fixture.does = () => Promise.resolve(good);
+  await fixture.clock.advance(10_000);
   expect(await shown()).toMatchObject(good);
 });
 
@@ -60,15 +66,15 @@ it('the last instance stays in service', async () => {
 it.each(['no answer within 2 s from the database', remark])(
   'the own error "%s" of the last instance is no timeout',
   async (output) => {
-    const stage = new Stage();
-    await stage.registrar.request({
+    const fixture = new RegistrarFixture();
+    await fixture.registrar.request({
       kind: 'register',
       registration: { ...registration([script]), isNeeded: true },
     });
-    await stage.clock.advance(1_000);
-    stage.does = () => Promise.resolve({ status: 'critical', output });
-    await stage.clock.advance(10_000);
-    const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
+    await fixture.clock.advance(1_000);
+    fixture.does = () => Promise.resolve({ status: 'critical', output });
+    await fixture.clock.advance(10_000);
+    const reply = await fixture.registrar.request({ kind: 'outputs', id: 'api-1' });
     expect(reply).toMatchObject({ outputs: [{ status: 'critical', output }] });
   },
 );

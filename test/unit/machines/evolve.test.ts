@@ -7,22 +7,22 @@ import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/members/member.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { Walk, histories } from '../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../support/engine/history-model.ts';
 
 it('the facts of any history give the same states and clocks as actors of both machines', async () => {
   await fc.assert(
     fc.property(histories, (history) => {
-      const walk = new Walk();
+      const model = new HistoryModel();
       const node = createActor(nodeMachine).start();
       const member = createActor(memberMachine).start();
       for (const stimulus of history) {
-        const count = walk.heard.length;
-        walk.take({ ...stimulus, name: 'a' });
-        for (const { machine, event } of walk.heard.slice(count)) {
+        const count = model.heard.length;
+        model.take({ ...stimulus, name: 'a' });
+        for (const { machine, event } of model.heard.slice(count)) {
           if (machine === 'node') node.send(event);
           else member.send(event);
         }
-        const record = walk.members.get('a');
+        const record = model.members.get('a');
         expect({
           nodeState: record?.nodeState ?? 'unknown',
           memberState: record?.memberState ?? 'none',
@@ -43,7 +43,9 @@ it('the facts of any history give the same states and clocks as actors of both m
 it('each record has the status that its two states imply, and an unknown node has no record', async () => {
   await fc.assert(
     fc.property(histories, (history) => {
-      for (const { name, status, nodeState, memberState } of new Walk(history).members.values()) {
+      for (const { name, status, nodeState, memberState } of new HistoryModel(
+        history,
+      ).members.values()) {
         expect(status, name).toBe(memberStatus(nodeState, memberState));
         expect(nodeState === 'unknown' && memberState === 'none', name).toBe(false);
       }

@@ -7,7 +7,7 @@ import { MemoryDisk } from '../../support/snapshot/memory-disk.ts';
 import {
   at,
   joined,
-  openWorld,
+  openFixture,
   path,
   plain,
   replayOptions,
@@ -117,12 +117,12 @@ describe('a file that is not a snapshot', () => {
 
 describe('a complete last line without a line break', () => {
   it('gets one before the next line', async () => {
-    const world = await openWorld(new MemoryDisk({ [path]: 'alive: a 127.0.0.1:7946' }));
-    await world.tell(joined('b', at(2)));
-    await world.pass(500);
-    await world.tell(joined('c', at(3)));
-    await world.file.close();
-    expect(world.text).toBe(
+    const fixture = await openFixture(new MemoryDisk({ [path]: 'alive: a 127.0.0.1:7946' }));
+    await fixture.tell(joined('b', at(2)));
+    await fixture.pass(500);
+    await fixture.tell(joined('c', at(3)));
+    await fixture.file.close();
+    expect(fixture.text).toBe(
       'alive: a 127.0.0.1:7946\nalive: b 127.0.0.1:2\nalive: c 127.0.0.1:3\n',
     );
   });
@@ -136,12 +136,12 @@ describe('compaction', () => {
     const disk = new MemoryDisk({ [path]: 'clock: 7\n'.repeat(200) });
     disk.locksOpenFiles = true;
     if (others > 0) await disk.open(path, 0o644);
-    const world = await openWorld(disk, { compactBytesMin: 1_000 });
-    await world.pass(500);
-    await world.tell(joined('a', at(1)));
-    expect(world.file.stats.compactions).toBe(compactions);
+    const fixture = await openFixture(disk, { compactBytesMin: 1_000 });
+    await fixture.pass(500);
+    await fixture.tell(joined('a', at(1)));
+    expect(fixture.file.stats.compactions).toBe(compactions);
     expect(disk.files.get(path)?.handles).toBe(1 + others);
-    await world.file.close();
-    expect(world.state.nodes).toEqual({ a: '127.0.0.1:1' });
+    await fixture.file.close();
+    expect(fixture.state.nodes).toEqual({ a: '127.0.0.1:1' });
   });
 });

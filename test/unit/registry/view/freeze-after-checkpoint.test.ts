@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 
 import { MemberView } from '../../../../src/streams/member-view.ts';
-import { Walk } from '../../../support/engine/walk.ts';
-import type { Stimulus } from '../../../support/engine/walk.ts';
+import { HistoryModel } from '../../../support/engine/history-model.ts';
+import type { Stimulus } from '../../../support/engine/history-model.ts';
 import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
 it('a mass failure freezes the registry if the suspicions came in a checkpoint', async () => {
@@ -14,18 +14,18 @@ it('a mass failure freezes the registry if the suspicions came in a checkpoint',
     node.cause = view.cause();
     node.setMember(name, view.members.get(name)?.status);
   });
-  const walk = new Walk();
+  const model = new HistoryModel();
   const all = (event: Stimulus['event']): void => {
-    walk.facts.length = 0;
-    for (const name of names) walk.take({ name, afterMs: 1, role: 'web', event });
+    model.facts.length = 0;
+    for (const name of names) model.take({ name, afterMs: 1, role: 'web', event });
   };
   all({ type: 'alive', incarnation: 1, addressChanged: false, mayMove: false });
   all({ type: 'suspect', incarnation: 1, isNewAccuser: true });
-  view.reset({ members: [...walk.members.values()] }, walk.now);
+  view.reset({ members: [...model.members.values()] }, model.now);
   for (const name of names) node.offer(name, 'web');
 
   all({ type: 'dead', incarnation: 1, isOwn: false });
-  view.apply(walk.facts);
+  view.apply(model.facts);
   expect(
     registry
       .resolve('web')

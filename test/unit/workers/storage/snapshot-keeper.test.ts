@@ -95,19 +95,19 @@ describe('a snapshot file that cannot be opened', () => {
     const open = disk.open.bind(disk);
     disk.open = () => Promise.reject(new Error('EIO'));
     const resume = checkpointOf([...joined('self', at(1)), ...joined('b', at(2))]);
-    const { keeper, notes, engine, world } = keep(disk, { resume });
+    const { keeper, notes, engine, fixture } = keep(disk, { resume });
     expect(await keeper.open()).toBeUndefined();
     keeper.begin();
     expect(notes).toMatchObject([{ level: 'warn', fields: { path } }]);
     expect(keeper.stats).toMatchObject({ errors: 1, isBehind: true });
-    expect(keeper.deadline).toBe(world.now + recoveryIntervalMs);
+    expect(keeper.deadline).toBe(fixture.now + recoveryIntervalMs);
     // What happens meanwhile is in the engine.
     engine.checkpoint = checkpointOf([...joined('self', at(1)), ...joined('new', at(5))]);
     disk.open = open;
-    world.now += recoveryIntervalMs;
-    keeper.expire(world.now);
+    fixture.now += recoveryIntervalMs;
+    keeper.expire(fixture.now);
     await vi.waitFor(() => expect(keeper.stats).toMatchObject({ errors: 1, isBehind: false }));
-    keeper.expire(world.now);
+    keeper.expire(fixture.now);
     await keeper.close();
     expect(Object.keys(replayed(disk.bytes(path)).nodes)).toContain('new');
   });
@@ -169,7 +169,7 @@ describe('a disk that does not answer', () => {
 
 function keep(disk: MemoryDisk, changes: Partial<SnapshotKeeperOptions> = {}) {
   const notes: Note[] = [];
-  const world = { now: 1_000_000 };
+  const fixture = { now: 1_000_000 };
   const engine: { clocks: SnapshotKeeperClocks; checkpoint: Checkpoint | undefined } = {
     clocks: { memberTime: 1, eventTime: 1, queryTime: 1 },
     checkpoint: undefined,
@@ -181,14 +181,14 @@ function keep(disk: MemoryDisk, changes: Partial<SnapshotKeeperOptions> = {}) {
     self: 'self',
     nodesMax: 1_000,
     resume: undefined,
-    now: () => world.now,
+    now: () => fixture.now,
     clocks: () => engine.clocks,
     checkpoint: () => engine.checkpoint,
     note: (note) => notes.push(note),
     disk,
     ...changes,
   });
-  return { keeper, notes, world, engine };
+  return { keeper, notes, fixture, engine };
 }
 
 type SnapshotKeeperClocks = ReturnType<SnapshotKeeperOptions['clocks']>;

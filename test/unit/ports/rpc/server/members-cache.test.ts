@@ -12,7 +12,7 @@ import { memberFilter } from '../../../../../src/ports/rpc/server/member-filter.
 import { MembersCache } from '../../../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../../../src/streams/member-view.ts';
 import { cases } from '../../../../support/runner/cases.ts';
-import { Walk, histories } from '../../../../support/engine/walk.ts';
+import { HistoryModel, histories } from '../../../../support/engine/history-model.ts';
 import { ScriptedBackend } from '../../../../support/fakes/scripted-backend.ts';
 
 /** As a node is: its view, and the number of its last fact. */
@@ -42,7 +42,7 @@ describe('the members in the RPC server’s cache', () => {
       fc.property(histories, fc.integer({ min: 1, max: 5 }), async (history, every) => {
         const backend = new ViewBackend();
         const cache = new MembersCache(backend);
-        const { facts } = new Walk(history);
+        const { facts } = new HistoryModel(history);
         // Not after each one, so that several changes come between two answers too.
         for (let from = 0; from < facts.length; from += every) {
           backend.change((view) => view.apply(facts.slice(from, from + every)));
@@ -61,12 +61,12 @@ describe('the members in the RPC server’s cache', () => {
       fc.property(histories, histories, (before, missed) => {
         const backend = new ViewBackend();
         const cache = new MembersCache(backend);
-        const walk = new Walk(before);
-        backend.change((view) => view.apply(walk.facts));
+        const model = new HistoryModel(before);
+        backend.change((view) => view.apply(model.facts));
         cache.body();
-        for (const stimulus of missed) walk.take(stimulus);
-        const members = [...walk.members.values()];
-        backend.change((view) => view.reset({ members }, walk.now));
+        for (const stimulus of missed) model.take(stimulus);
+        const members = [...model.members.values()];
+        backend.change((view) => view.reset({ members }, model.now));
         expect(seen(cache.body())).toBe(seen(encodedAfresh(backend.members())));
       }),
       { numRuns: cases(200) },
@@ -76,7 +76,7 @@ describe('the members in the RPC server’s cache', () => {
   it('are matched by a literal filter in the same way as by the equivalent regular expression', async () => {
     await fc.assert(
       fc.property(histories, fc.constantFrom(...statuses), (history, status) => {
-        const { members } = new Walk(history);
+        const { members } = new HistoryModel(history);
         const names = (filter: {
           Name: string;
           Status: string;

@@ -1,6 +1,6 @@
 /** What a test has started, to be ended together when the test is over. */
 
-export class Crew implements AsyncDisposable {
+export class Resources implements AsyncDisposable {
   readonly #members: AsyncDisposable[] = [];
 
   add<T extends AsyncDisposable>(member: T): T {

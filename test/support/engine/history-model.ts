@@ -44,7 +44,7 @@ export const histories: fc.Arbitrary<readonly Stimulus[]> = fc.array(stimuli, {
 });
 
 /** Folds stimuli into facts, keeping the view that they make. */
-export class Walk {
+export class HistoryModel {
   readonly members: Members = new Map();
   readonly facts: Fact[] = [];
   /** Every event that a machine was asked about, in order. */

@@ -11,7 +11,11 @@ export interface Death {
 }
 
 /** Crashes, lost threads, pauses, partitions and loss, as they come. Returns who was dead when. */
-export function torment(simulation: Simulation, seed: number, forMs: number): readonly Death[] {
+export function injectFaults(
+  simulation: Simulation,
+  seed: number,
+  forMs: number,
+): readonly Death[] {
   const random = seededRandom(seed);
   const deaths: Death[] = [];
   const end = simulation.now + forMs;
