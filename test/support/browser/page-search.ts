@@ -15,6 +15,15 @@ export async function openSearchablePage(browser: Browser): Promise<Page> {
   return page;
 }
 
+/** Lets {@link expectEachRowFound} hold back the stream of changes too. Call it before the page is loaded. */
+export async function holdChangesToo(page: Page): Promise<void> {
+  await page.evaluateOnNewDocument(`{
+    const { prototype } = ReadableStreamDefaultReader;
+    const { read } = prototype;
+    prototype.read = function () { return read.call(this).finally(() => window.held); };
+  }`);
+}
+
 /** The text of each row, without the symbols of statuses and the map's link, which are not data. */
 async function rowsOf(page: Page): Promise<readonly string[]> {
   const rows = await page.$$eval('tbody tr:not(.detail), .steps li', (all) =>
