@@ -78,7 +78,7 @@ async function tryOn(runtime) {
 /** Returns the command line that runs a script, or the reason why there is none. */
 function install({ id, spec, npmSpec, program, flags = [], platform }) {
   const wine = platform === undefined ? [] : [find('wine')];
-  if (wine.includes(undefined)) return { reason: 'Wine is not installed (apt-get install wine)' };
+  if (wine.includes(undefined)) return { reason: 'Wine 10 or later is not installed' };
   const folder = join(root, '.cache', 'runtimes', id);
   if (!existsSync(join(folder, program))) {
     // Node.js for Windows is linked statically. The others need the libraries that their packages name.
