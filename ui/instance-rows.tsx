@@ -5,8 +5,8 @@ import { useMemo } from 'preact/hooks';
 
 import { placeOf } from '../src/model/services/place.ts';
 import { avoidanceText } from '../src/model/services/avoidance.ts';
-import { instanceStatusOf, troubleOf } from '../src/model/services/service-summary.ts';
-import { formatAge, troubleAgeMs } from '../src/model/services/status-history.ts';
+import { instanceStatusOf, problemOf } from '../src/model/services/service-summary.ts';
+import { formatAge, problemAgeMs } from '../src/model/services/status-history.ts';
 import type { OutputsResponse } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import type { ShownCluster } from './cluster.ts';
@@ -31,7 +31,7 @@ export function checkedOf(
 export function isOpenAtFirst(instance: ShownInstance): boolean {
   const { checks, nodeHealth, nodeStatus } = instance;
   const hasChecks = checks.length > 0 || nodeHealth !== undefined;
-  return troubleOf(instance) !== '' && hasChecks && nodeStatus !== 'failed';
+  return problemOf(instance) !== '' && hasChecks && nodeStatus !== 'failed';
 }
 
 /** All that the rows of an instance show, for the search. */
@@ -81,7 +81,7 @@ function ageText(
   const ageMs =
     member?.status === 'failed'
       ? cluster.now() - member.since
-      : troubleAgeMs(instanceStatusOf(instance), history);
+      : problemAgeMs(instanceStatusOf(instance), history);
   return ageMs === undefined ? '' : `for ${formatAge(ageMs)}`;
 }
 

@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { placeOf } from '../src/model/services/place.ts';
 import {
   instanceStatusOf,
-  troubleOf,
+  problemOf,
   worstInstanceFirst,
 } from '../src/model/services/service-summary.ts';
 import type { ShownInstance, ShownReasons } from '../src/ports/ui/protocol.ts';
@@ -62,7 +62,7 @@ function NodeChecks({ own }: { readonly own: ShownInstance }): JSX.Element {
   return (
     <>
       <h2>Checks of the node</h2>
-      {own.mode === 'maintenance' && <p>It is {troubleOf(own)}</p>}
+      {own.mode === 'maintenance' && <p>It is {problemOf(own)}</p>}
       {own.checks.length > 0 &&
         (own.nodeStatus === 'failed' ? <LastResults instance={own} /> : <NodeOutputs own={own} />)}
     </>
@@ -76,7 +76,7 @@ function NodeOutputs({ own }: { readonly own: ShownInstance }): JSX.Element {
 function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.Element {
   const all = cluster.instancesOn(name);
   const found = search(all, wordsOf(route), (one) =>
-    [instanceStatusOf(one), one.service, one.id, one.address, troubleOf(one)].join(' '),
+    [instanceStatusOf(one), one.service, one.id, one.address, problemOf(one)].join(' '),
   );
   return (
     <>
@@ -100,7 +100,7 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
               {instance.id !== instance.service && <span class="also"> {instance.id}</span>}
             </th>
             <td class="address">{instance.address}</td>
-            <td class="trouble">{troubleOf(instance)}</td>
+            <td class="trouble">{problemOf(instance)}</td>
           </tr>
         )}
       />

@@ -29,18 +29,18 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const isOpen = (one: ShownInstance): boolean => choices.get(placeOf(one)) ?? isOpenAtFirst(one);
 
   // The search reads the same outputs in every tab: those of the troubled instances, whether it hides them or not.
-  const troubled = all.filter(isTroubled);
-  const searched = new Set(troubled.slice(0, rowsOf(route)));
+  const unhealthy = all.filter(isUnhealthy);
+  const searched = new Set(unhealthy.slice(0, rowsOf(route)));
   const found = search(all, words, (one) =>
     rowText(one, cluster, searched.has(one) ? answers : undefined),
   );
-  const shown = found.slice(0, rowsOf(route)).filter((one) => isTroubled(one) || isOpen(one));
-  const unread = troubled.filter(
+  const shown = found.slice(0, rowsOf(route)).filter((one) => isUnhealthy(one) || isOpen(one));
+  const unread = unhealthy.filter(
     (one) =>
       !searched.has(one) ||
       checkedOf(one, cluster).some((part) => answers.get(placeOf(part))?.value === undefined),
   ).length;
-  const scope = all.every(isTroubled) ? '' : ' It reads only the outputs of troubled instances.';
+  const scope = all.every(isUnhealthy) ? '' : ' It reads only the outputs of troubled instances.';
   const noMatch = unread === 0 ? `No instance matches the search.${scope}` : '';
   return (
     <>
@@ -77,12 +77,12 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
       />
       {words.length > 0 && unread > 0 && (
         <p class="none">
-          The search lacks the outputs of {countText(unread)} of {countText(troubled.length)}{' '}
+          The search lacks the outputs of {countText(unread)} of {countText(unhealthy.length)}{' '}
           troubled instances, which are not loaded.
         </p>
       )}
       {/* A long table has its own button, which also lets the search read more. */}
-      {found.length <= rowsOf(route) && <More route={route} total={troubled.length} />}
+      {found.length <= rowsOf(route) && <More route={route} total={unhealthy.length} />}
       {counts !== undefined && <Partitions service={service} counts={counts} route={route} />}
       {askedFor([...searched, ...shown], cluster).map((one) => (
         <Asker key={placeOf(one)} instance={one} setAnswers={setAnswers} />
@@ -92,7 +92,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
 }
 
 /** Whether an instance has a problem that its owner can tell more about. */
-function isTroubled(instance: ShownInstance): boolean {
+function isUnhealthy(instance: ShownInstance): boolean {
   return !['passing', 'failed'].includes(instanceStatusOf(instance));
 }
 

@@ -6,8 +6,8 @@ import type { PartitionCounts } from '../src/model/services/partition-status.ts'
 import {
   conditionOf,
   instanceStatusOf,
-  troubleOf,
-  troublesText,
+  problemOf,
+  problemsText,
 } from '../src/model/services/service-summary.ts';
 import type { ServiceCondition } from '../src/model/services/service-summary.ts';
 import type { NodeThen, ShownInstance, ShownNode } from '../src/ports/ui/protocol.ts';
@@ -94,17 +94,17 @@ export function summaryOfNode(
   const services = instances.length;
   const serving = [...instances, ...(own ? [own] : [])].filter(({ mode }) => mode === 'serving');
   const critical = serving.filter(({ status }) => status === 'critical').length;
-  const hasFault = serving.some((one) => troubleOf(one) !== '');
+  const hasFault = serving.some((one) => problemOf(one) !== '');
   const counts = { services, critical, hasFault, tone: checkTone(node, own) };
   // The status `failed` already explains why the node's services are down.
   if (node.status === 'failed') return { node, ...counts, trouble: '' };
-  const ofNode = own === undefined ? '' : troubleOf(own);
+  const ofNode = own === undefined ? '' : problemOf(own);
   // The node's own problem explains those of its services, unless it is a warning and theirs are worse.
   const isWorse = (one: ShownInstance): boolean =>
     own?.status === 'warning' && instanceStatusOf(one) === 'critical';
   const named = ofNode === '' ? instances : instances.filter(isWorse);
-  const troubles = [troublesText(named, ({ service }) => service), ofNode];
-  return { node, ...counts, trouble: troubles.filter(Boolean).join('; ') };
+  const problems = [problemsText(named, ({ service }) => service), ofNode];
+  return { node, ...counts, trouble: problems.filter(Boolean).join('; ') };
 }
 
 /** Whether a node failed so long ago that it no longer counts as trouble. */

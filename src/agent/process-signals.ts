@@ -10,14 +10,14 @@ export type HearSignals = (listener: (signal: AgentSignal) => void) => () => voi
 
 /** Catches the signals until the process ends. Catching SIGUSR1 also stops Node.js from opening its debugger. */
 export function catchSignals(): HearSignals {
-  const unheard = new Set<AgentSignal>();
-  const keep = (signal: AgentSignal): void => void unheard.add(signal);
+  const pending = new Set<AgentSignal>();
+  const keep = (signal: AgentSignal): void => void pending.add(signal);
   let hear = keep;
   for (const signal of signals) process.on(signal, () => hear(signal));
   return (listener) => {
     hear = listener;
-    for (const signal of unheard) listener(signal);
-    unheard.clear();
+    for (const signal of pending) listener(signal);
+    pending.clear();
     return () => {
       hear = keep;
     };

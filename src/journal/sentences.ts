@@ -26,14 +26,14 @@ export interface Setting {
 /** Describes a membership change in one English sentence. See `consequenceText` for the effects of a change. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
-  const heard = heardText(fact.cause, setting);
+  const received = receivedText(fact.cause, setting);
   switch (fact.kind) {
     case 'node-joined':
       return joinedText(fact, fact.cause, setting);
     case 'node-refreshed':
       return refreshedText(fact, setting);
     case 'node-refuted':
-      return `It refuted the suspicion${afterText(setting.suspectedAt, fact.at)}, with incarnation ${fact.incarnation}${heard}.`;
+      return `It refuted the suspicion${afterText(setting.suspectedAt, fact.at)}, with incarnation ${fact.incarnation}${received}.`;
     case 'node-suspected':
       return suspectedText(fact.cause, fact.from, setting);
     case 'suspicion-confirmed':
@@ -45,21 +45,21 @@ export function sentenceOf(fact: Fact, setting: Setting): string {
     case 'node-forgotten':
       return `${observer} forgot its address${fact.cause.kind === 'expiry' ? `, after it was gone for ${durationText(fact.cause.afterMs)}` : ''}.`;
     case 'name-conflicted':
-      return `Another node claimed its name from ${formatAddress(fact.other)}${heard}, and was not believed: the name is known at ${formatAddress(fact.existing)}.`;
+      return `Another node claimed its name from ${formatAddress(fact.other)}${received}, and was not believed: the name is known at ${formatAddress(fact.existing)}.`;
     case 'member-joined':
-      return `It became a member${heard}.`;
+      return `It became a member${received}.`;
     case 'member-updated':
-      return `It changed its tags${heard}.`;
+      return `It changed its tags${received}.`;
     case 'member-leaving':
       return leavingText(fact.cause, fact.statusTime, setting);
     case 'member-stayed':
       return `A newer join intent (Lamport time ${fact.statusTime}${fromText(fact.cause, setting)}) took the leave back.`;
     case 'member-time-advanced':
-      return `An intent at Lamport time ${fact.statusTime} changed nothing${heard}.`;
+      return `An intent at Lamport time ${fact.statusTime} changed nothing${received}.`;
     case 'member-left':
       return forcedText(fact.cause, fact.statusTime, setting);
     case 'member-failed':
-      return `It counts as failed${heard}.`;
+      return `It counts as failed${received}.`;
     case 'member-reaped':
       return reapedText(fact.cause, fact.reason, setting);
     default:
@@ -120,9 +120,9 @@ function joinedText(
 ): string {
   const { before, observer } = setting;
   if (cause.kind === 'command') return `${observer} was started.`;
-  const heard = heardText(cause, setting);
+  const received = receivedText(cause, setting);
   if (before === undefined || before.memberState === 'none') {
-    const place = `at ${formatAddress(fact.address)}${heard}`;
+    const place = `at ${formatAddress(fact.address)}${received}`;
     // A push/pull lists all members, also those that joined long before this node started.
     return cause.kind === 'push-pull'
       ? `${observer} learned of it ${place}.`
@@ -133,7 +133,7 @@ function joinedText(
     ? ''
     : `, now at ${formatAddress(fact.address)} instead of ${formatAddress(before)}`;
   const since = before.goneSince ?? before.nodeStateSince;
-  return `It came back, ${durationText(fact.at - since)} after it had ${gone}${moved}, with incarnation ${fact.incarnation}${heard}.`;
+  return `It came back, ${durationText(fact.at - since)} after it had ${gone}${moved}, with incarnation ${fact.incarnation}${received}.`;
 }
 
 function refreshedText(
@@ -141,7 +141,8 @@ function refreshedText(
   setting: Setting,
 ): string {
   const { cause, incarnation } = fact;
-  if (cause.kind !== 'refutation') return `It announced itself anew${heardText(cause, setting)}.`;
+  if (cause.kind !== 'refutation')
+    return `It announced itself anew${receivedText(cause, setting)}.`;
   const { accuser, claim } = cause;
   const { observer } = setting;
   // A push/pull names no accuser, so the engine gives its own name.
@@ -162,7 +163,7 @@ function suspectedText(cause: Cause, from: string, setting: Setting): string {
   if (cause.kind === 'push-pull') {
     return `A push/pull with ${viaText(cause.via, setting)} showed it as suspect or failed. ${observer} takes that for a suspicion only: the other side may be the one that is cut off.`;
   }
-  return `${who(from)} suspects it${heardText(cause, setting)}.`;
+  return `${who(from)} suspects it${receivedText(cause, setting)}.`;
 }
 
 function confirmedText(cause: Cause, from: string, setting: Setting): string {
@@ -173,7 +174,7 @@ function confirmedText(cause: Cause, from: string, setting: Setting): string {
   if (cause.kind === 'probe') {
     return `${probeText(cause.report, setting.observer)} So ${claim}.`;
   }
-  return `${claim}${heardText(cause, setting)}.`;
+  return `${claim}${receivedText(cause, setting)}.`;
 }
 
 function failedText(
@@ -185,7 +186,7 @@ function failedText(
     return `${goneText(cause)} So ${who(from)} declared it failed.`;
   if (cause.kind !== 'suspicion-timeout') {
     const after = afterText(setting.suspectedAt, at);
-    return `${who(from)} declared it failed${after}${heardText(cause, setting)}.`;
+    return `${who(from)} declared it failed${after}${receivedText(cause, setting)}.`;
   }
   const { accusers, wanted, timeoutMs, awareness, nackedBy } = cause;
   const [first = '', ...others] = accusers;
@@ -211,7 +212,7 @@ function leftText(cause: Cause, setting: Setting): string {
   if (cause.kind === 'command') return `${observer} announced to the others that it is gone.`;
   return cause.kind === 'push-pull'
     ? `A push/pull with ${viaText(cause.via, setting)} showed it as left.`
-    : `It said itself that it is gone${heardText(cause, setting)}.`;
+    : `It said itself that it is gone${receivedText(cause, setting)}.`;
 }
 
 function leavingText(cause: Cause, time: LamportTime, setting: Setting): string {
@@ -256,7 +257,7 @@ function probeText(report: ProbeReport, observer: string): string {
 }
 
 /** Returns a phrase that says how the change arrived, or `''`. Example: `, heard by gossip from web-1`. */
-function heardText(cause: Cause, setting: Setting): string {
+function receivedText(cause: Cause, setting: Setting): string {
   switch (cause.kind) {
     case 'gossip':
       return `, heard by gossip from ${viaText(cause.via, setting)}`;

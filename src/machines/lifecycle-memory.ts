@@ -98,8 +98,8 @@ export function swimStepOf(
   context: LifecycleContext,
   event: LifecycleEvent,
 ): Step<NodeState, NodeFactKind> | undefined {
-  const heard = swimEventOf(context, event);
-  return heard === undefined ? undefined : nodeTable.step(context.node, heard, context);
+  const received = swimEventOf(context, event);
+  return received === undefined ? undefined : nodeTable.step(context.node, received, context);
 }
 
 /** Returns the context fields to update when a SWIM message is accepted. */
@@ -107,10 +107,10 @@ export function withClaim(
   context: LifecycleContext,
   event: LifecycleEvent,
 ): Partial<LifecycleContext> {
-  const heard = swimEventOf(context, event);
+  const received = swimEventOf(context, event);
   const node = swimStepOf(context, event)?.target;
-  if (heard === undefined || node === undefined) return {};
-  const { incarnation } = nodeTable.remember(context, heard);
+  if (received === undefined || node === undefined) return {};
+  const { incarnation } = nodeTable.remember(context, received);
   const address = event.type === 'alive' ? (event.address ?? context.address) : context.address;
   return { node, incarnation, address };
 }

@@ -191,7 +191,7 @@ export class Simulation {
     const { resume: _resume, catalogue: _catalogue, ...rest } = before;
     const hasMemory = options.memory === 'checkpoint';
     const resume = hasMemory ? { resume: node.checkpoint() } : {};
-    const side = node.catalogueSide;
+    const side = node.catalogueCopy;
     const taken = hasMemory ? side.resuming(options.without) : side.forget();
     this.#boot(node, {
       ...rest,
@@ -247,7 +247,7 @@ export class Simulation {
   openRegistry(id: string, limits: Partial<CatalogueLimits> = {}): PendingCommand {
     const node = this.#running(id);
     const wallMs = node.clock.wall(this.now);
-    const start = node.catalogueSide.opening(
+    const start = node.catalogueCopy.opening(
       { ...catalogueDefaults, ...limits, ...bandwidthOf(limits) },
       wallMs,
     );

@@ -18,6 +18,6 @@ export function words(...texts: readonly string[]): Uint8Array[] {
 }
 
 /** Says what is wrong with a decoder if `claim` does not hold. */
-export function demand(claim: boolean, text: string): asserts claim {
+export function assertThat(claim: boolean, text: string): asserts claim {
   if (!claim) throw new Error(text);
 }

@@ -15,9 +15,9 @@ import { serveRpc } from 'folkmoot/rpc';
 import { Subject } from 'rxjs';
 import { expect, it } from 'vitest';
 
-import { gossipSide } from '../../src/backends/mirror/gossip-side.ts';
+import { gossipAdapter } from '../../src/backends/mirror/gossip-adapter.ts';
 import { runMirror } from '../../src/backends/mirror/run-mirror.ts';
-import { serverSide } from '../../src/backends/mirror/server-side.ts';
+import { serverAdapter } from '../../src/backends/mirror/server-adapter.ts';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
 import { Resources } from '../support/processes/resources.ts';
@@ -120,14 +120,14 @@ it.skipIf(!isReady)(
         [`a mirror to ${name}`, reader, 'copied', lostInMirror],
       );
       const from = users.add(
-        await gossipSide(() => connectRpc({ address, reconnect: true }), undefined),
+        await gossipAdapter(() => connectRpc({ address, reconnect: true }), undefined),
       );
       const to = users.add(
-        await serverSide((more) => world.open(more.name ?? 'side', { ttlMs, ...more })),
+        await serverAdapter((more) => world.open(more.name ?? 'side', { ttlMs, ...more })),
       );
       const quiet = { copied: () => undefined, warn: () => undefined };
       const running = runMirror({
-        sides: { from, to },
+        registries: { from, to },
         name: 'm',
         group: 'g',
         since: 1,

@@ -27,12 +27,12 @@ import {
 import { json, ownFailure } from './own.ts';
 import { printable } from './printable.ts';
 import { enterScreen, leaveScreen, screen } from './screen.ts';
-import { requireSides, openSides, sideOptions } from './sides.ts';
-import type { SideFlags } from './sides.ts';
+import { requireRegistryPair, openRegistryPair, registryPairOptions } from './registry-pair.ts';
+import type { RegistryPairFlags } from './registry-pair.ts';
 import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
-interface CompareFlags extends SideFlags {
+interface CompareFlags extends RegistryPairFlags {
   readonly watch: boolean;
   readonly settle: string;
   readonly format: string;
@@ -55,7 +55,7 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
     ],
   ],
   options: [
-    ...sideOptions(),
+    ...registryPairOptions(),
     booleanOption('--watch', 'keep running, and show each change'),
     optionWithDefault('--settle <duration>', 'ignore differences that last less than this', '2s'),
     formatOption(),
@@ -64,12 +64,12 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
   run: async (context, { flags }) => {
     const isJson = requireFormat(flags.format) === 'json';
     const settleMs = durationMs('settle', flags.settle);
-    const urls = requireSides(flags);
+    const urls = requireRegistryPair(flags);
     const names = { from: withoutLogin(urls.from), to: withoutLogin(urls.to) };
     try {
-      await using sides = await openSides(context, urls, flags.service);
+      await using registries = await openRegistryPair(context, urls, flags.service);
       const { followDifferences } = await import('../../backends/mirror/follow-differences.ts');
-      const report$ = followDifferences(sides, settleMs, Date.now).pipe(
+      const report$ = followDifferences(registries, settleMs, Date.now).pipe(
         takeUntil(aborted(context.signal)),
       );
       const shown = { names, isJson, settleMs };

@@ -1,9 +1,9 @@
-/** Fetches the output of failing checks, and the age of each trouble. Gossip carries neither, so the agent asks each owner. */
+/** Fetches the output of failing checks, and the age of each problem. Gossip carries neither, so the agent asks each owner. */
 
 import { errorCode } from '../../utils/error-message.ts';
 import { instanceStatusOf } from '../../model/services/service-summary.ts';
 import type { CheckOutput, CheckStatus } from '../../model/services/service.ts';
-import { troubleAgeMs } from '../../model/services/status-history.ts';
+import { problemAgeMs } from '../../model/services/status-history.ts';
 import type { OutputsResponse } from '../../model/services/status-history.ts';
 import { abortable } from '../../node/abort.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -19,7 +19,7 @@ interface CheckResult extends CheckOutput {
 export type FailingCheck =
   CheckResult | (Pick<CheckOutput, 'name' | 'status'> & { readonly error: string });
 
-export interface Trouble {
+export interface Problem {
   readonly checks: readonly FailingCheck[];
   /** When the instance got its status, in Unix milliseconds on this machine's clock. */
   readonly since?: number;
@@ -32,14 +32,14 @@ const silentOwnersMax = 32;
 /** Maximum time for all requests that fetch only an age. A node in maintenance is often switched off. */
 const agesTimeoutMs = 1_000;
 
-/** Returns the trouble of each record that has one. A failed member runs no checks, and is not asked. */
-export async function fetchTroubles(
+/** Returns the problem of each record that has one. A failed member runs no checks, and is not asked. */
+export async function fetchProblems(
   context: CommandContext,
   records: readonly ServiceInstance[],
-): Promise<ReadonlyMap<ServiceInstance, Trouble>> {
-  const troubled = records.filter((one) => !['failed', 'passing'].includes(instanceStatusOf(one)));
-  const failing = troubled.filter(({ checks }) => checks.some(isFailing));
-  const others = troubled.filter(({ checks }) => !checks.some(isFailing));
+): Promise<ReadonlyMap<ServiceInstance, Problem>> {
+  const unhealthy = records.filter((one) => !['failed', 'passing'].includes(instanceStatusOf(one)));
+  const failing = unhealthy.filter(({ checks }) => checks.some(isFailing));
+  const others = unhealthy.filter(({ checks }) => !checks.some(isFailing));
   const [outputs, ages] = await Promise.all([
     askOwners(context, failing),
     askOwners(context, others, AbortSignal.timeout(agesTimeoutMs)),
@@ -51,8 +51,8 @@ async function askOwners(
   context: CommandContext,
   records: readonly ServiceInstance[],
   deadline?: AbortSignal,
-): Promise<ReadonlyMap<ServiceInstance, Trouble>> {
-  const found = new Map<ServiceInstance, Trouble>();
+): Promise<ReadonlyMap<ServiceInstance, Problem>> {
+  const found = new Map<ServiceInstance, Problem>();
   let silentOwners = 0;
   const isOver = (): boolean => context.signal.aborted || deadline?.aborted === true;
 
@@ -69,7 +69,7 @@ async function askOwners(
       for (const record of owned) {
         const asked = client.ask('folkmoot-outputs', { node, id: record.id, history: true });
         const answer = await abortable(asked, deadline);
-        found.set(record, troubleIn(answer as OutputsResponse, record, Date.now()));
+        found.set(record, problemIn(answer as OutputsResponse, record, Date.now()));
       }
     } catch (error) {
       if (isOver()) return;
@@ -92,16 +92,16 @@ async function askOwners(
   return found;
 }
 
-function troubleIn(
+function problemIn(
   { outputs, history }: OutputsResponse,
   record: ServiceInstance,
   now: number,
-): Trouble {
+): Problem {
   const checks = outputs.map((output, index) => ({
     ...output,
     changes: history?.changes[index]?.map(({ status, ageMs }) => ({ status, at: now - ageMs })),
   }));
-  const ageMs = troubleAgeMs(instanceStatusOf(record), history);
+  const ageMs = problemAgeMs(instanceStatusOf(record), history);
   return { checks: checks.filter(isFailing), ...(ageMs !== undefined && { since: now - ageMs }) };
 }
 

@@ -56,7 +56,7 @@ export function instancesText(
   now: number,
 ): string {
   const width = terminal?.columns() ?? Infinity;
-  const ageField: Field = { name: 'for', textOf: (instance) => troubleAgeText(instance, now) };
+  const ageField: Field = { name: 'for', textOf: (instance) => problemAgeText(instance, now) };
   // Scripts count on the lines and columns of a pipe, so there the age gets no column, but follows a reason.
   const fields = terminal
     ? [statusField, ageField, ...detailFields]
@@ -72,7 +72,7 @@ export function instancesText(
     return [
       rows[at],
       ...indented(labelled(instance, below), 2, width),
-      ...(terminal ? reasons : withTroubleAge(reasons, instance, now)),
+      ...(terminal ? reasons : withProblemAge(reasons, instance, now)),
     ];
   });
   const usable = instances.filter(({ isUsable }) => isUsable).length;
@@ -83,7 +83,7 @@ export function instancesText(
 }
 
 /** Adds the age of the trouble to the first reason, if that is a failing check. */
-function withTroubleAge(
+function withProblemAge(
   reasons: readonly string[],
   instance: ExplainedInstance,
   now: number,
@@ -92,7 +92,7 @@ function withTroubleAge(
   if (first === undefined || instance.troubleSince === null) return reasons;
   // The reason for a state ends with a command or an operator's text, which scripts take as it is.
   if (stateReasons(instance).length > 0) return reasons;
-  const age = `${instanceStatusOf(instance)} for ${troubleAgeText(instance, now)}`;
+  const age = `${instanceStatusOf(instance)} for ${problemAgeText(instance, now)}`;
   return [`${first} (${age})`, ...rest];
 }
 
@@ -106,7 +106,7 @@ function metaText({ meta }: ExplainedInstance): string {
     .join(',');
 }
 
-function troubleAgeText({ troubleSince }: ExplainedInstance, now: number): string {
+function problemAgeText({ troubleSince }: ExplainedInstance, now: number): string {
   return troubleSince === null ? '' : formatAge(now - troubleSince);
 }
 

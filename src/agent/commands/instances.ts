@@ -4,7 +4,7 @@ import { avoidancesOf } from '../../model/services/avoidance.ts';
 import { placeOf } from '../../model/services/place.ts';
 import type { ServiceStep } from '../../model/services/service-step.ts';
 import { isOfNode } from '../../model/services/service-node-check.ts';
-import { troubleOf, worstInstanceFirst } from '../../model/services/service-summary.ts';
+import { problemOf, worstInstanceFirst } from '../../model/services/service-summary.ts';
 import { nodeRecordService } from '../../model/services/service.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
@@ -12,7 +12,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { CommandContext } from './command-context.ts';
 import { booleanOption, requireFormat, formatOption } from './flags.ts';
-import { fetchTroubles } from './instances-checks.ts';
+import { fetchProblems } from './instances-checks.ts';
 import { historyText } from './instances-history.ts';
 import { instancesText } from './instances-view.ts';
 import type { ExplainedInstance } from './instances-view.ts';
@@ -116,15 +116,15 @@ async function explained(
     ({ service, node, status }) =>
       service === nodeRecordService && status !== 'passing' && owners.has(node),
   );
-  const troubles = await fetchTroubles(context, [...instances, ...nodeRecords]);
-  const ofNodes = new Map(nodeRecords.map((record) => [record.node, troubles.get(record)?.checks]));
+  const problems = await fetchProblems(context, [...instances, ...nodeRecords]);
+  const ofNodes = new Map(nodeRecords.map((record) => [record.node, problems.get(record)?.checks]));
   const all = instances.map((instance) => ({
     ...instance,
     isUsable: isHealthy(instance),
-    trouble: troubleOf(withAvoidance(instance)),
+    trouble: problemOf(withAvoidance(instance)),
     avoidedBy: callers.get(placeOf(instance)) ?? [],
-    troubleSince: troubles.get(instance)?.since ?? failedSince.get(instance.node) ?? null,
-    failingChecks: troubles.get(instance)?.checks ?? [],
+    troubleSince: problems.get(instance)?.since ?? failedSince.get(instance.node) ?? null,
+    failingChecks: problems.get(instance)?.checks ?? [],
     failingNodeChecks: ofNodes.get(instance.node) ?? [],
   }));
   return all.toSorted((a, b) => Number(a.trouble === '') - Number(b.trouble === ''));

@@ -1,6 +1,6 @@
 /** Begins and ends the drain for `folkmoot partitions`. Only a server itself can change its instances. */
 
-import type { Snapshot } from '../../backends/mirror/side.ts';
+import type { Snapshot } from '../../backends/mirror/registry-adapter.ts';
 import type { PartitionStatus } from '../../model/services/partition-status.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { peerOf } from '../../registry/partitions/peers.ts';

@@ -199,9 +199,9 @@ async function change(
     const lost = Object.keys({ ...before, ...pending }).filter((name) => !(name in input));
     await offer.update({ ...Object.fromEntries(lost.map((name) => [name, null])), ...fields });
   }
-  const told = statusesOf(before);
+  const reported = statusesOf(before);
   for (const [check, status] of statusesOf(input)) {
-    if (isReportDue || told.get(check) !== status) await offer.report(check, status);
+    if (isReportDue || reported.get(check) !== status) await offer.report(check, status);
   }
 }
 

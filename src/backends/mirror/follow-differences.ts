@@ -7,7 +7,7 @@ import { timerDelay } from '../../utils/timer.ts';
 import { compareInstances, isComparable } from '../../registry/comparison.ts';
 import { Ledger } from './ledger.ts';
 import type { LastingDifference } from './ledger.ts';
-import type { Side, Snapshot } from './side.ts';
+import type { RegistryAdapter, Snapshot } from './registry-adapter.ts';
 
 /** A pair of values, one for each of the two registries that are compared. */
 export interface Both<T> {
@@ -27,7 +27,7 @@ export interface Report {
 
 /** Emits reports on the differences between two registries. `now` returns milliseconds since the Unix epoch. */
 export function followDifferences(
-  { from, to }: Both<Side>,
+  { from, to }: Both<RegistryAdapter>,
   settleMs: number,
   now: () => number,
 ): Observable<Report> {

@@ -5,10 +5,10 @@ import { endpointKey } from '../../registry/comparison.ts';
 import { groupNames } from './candidates.ts';
 import type { MirrorCandidate } from './candidates.ts';
 import { endpointsCopiedBy, mirrorOf, originalsToCopy, orphanedCopies } from './copies.ts';
-import type { Side, Snapshot } from './side.ts';
+import type { RegistryAdapter, Snapshot } from './registry-adapter.ts';
 
 export interface OrphanSweeperOptions extends Pick<MirrorCandidate, 'name' | 'group'> {
-  readonly remove: Side['remove'];
+  readonly remove: RegistryAdapter['remove'];
   /** How many copies may be removed at once. */
   readonly removalsMax: number;
 }

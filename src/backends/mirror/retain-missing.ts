@@ -7,7 +7,7 @@ import { Observable } from 'rxjs';
 
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstancesResponse } from '../../ports/rpc/extensions/registry-commands.ts';
-import type { Snapshot } from './side.ts';
+import type { Snapshot } from './registry-adapter.ts';
 
 export function retainMissing(
   answer$: Observable<InstancesResponse>,

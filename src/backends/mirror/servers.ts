@@ -6,7 +6,7 @@ import { connectEtcd } from '../etcd/connect-etcd.ts';
 import type { EtcdOptions } from '../etcd/connect-etcd.ts';
 import type { ServerRegistryOptions } from '../settings/server-options.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
-import type { ConnectServer, CopyRules } from './server-side.ts';
+import type { ConnectServer, CopyRules } from './server-adapter.ts';
 import { given } from './server-url.ts';
 import type { ServerUrl, UrlRules } from './server-url.ts';
 

@@ -3,7 +3,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import { hasSource } from './candidates.ts';
 import { endpointsCopiedBy, originalsToCopy } from './copies.ts';
-import type { Snapshot } from './side.ts';
+import type { Snapshot } from './registry-adapter.ts';
 
 export interface SourceGuardOptions {
   readonly name: string;

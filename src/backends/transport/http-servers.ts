@@ -61,7 +61,7 @@ export interface HttpRequest {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** The connection pools for blocking requests. Other requests use `#prompt`, so that they are not delayed. */
+  /** The connection pools for blocking requests. Other requests use `#nonBlocking`, so that they are not delayed. */
   readonly #waiting = agentsOf(Infinity);
   readonly #nonBlocking: Agents;
   readonly #streams = new Set<IncomingMessage>();

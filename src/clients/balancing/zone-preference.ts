@@ -48,7 +48,7 @@ export function parseZonePreference(option: string, given: unknown): ResolvedZon
 
 export class ZonePreference {
   /** Whether the current request prefers the instances in the zone. Otherwise it prefers those outside. */
-  isStaying = true;
+  prefersZone = true;
   readonly zone: string;
   readonly #factor: number;
   readonly #countAll: (zone: string) => number;
@@ -84,6 +84,6 @@ export class ZonePreference {
     this.#healthy.usesLeft -= 1;
     const { count } = this.#healthy;
     const share = count === 0 ? 0 : ((count / this.#all) * this.#factor) / 100;
-    this.isStaying = drawn < share;
+    this.prefersZone = drawn < share;
   }
 }

@@ -43,7 +43,7 @@ export function conditionOf(
 ): ServiceCondition {
   const instances = withoutLongGone(listed);
   const total = instances.length;
-  const trouble = troublesText(instances, ({ node }) => node);
+  const trouble = problemsText(instances, ({ node }) => node);
   const level = levelOf(usable, total, trouble);
   const isPlanned = trouble !== '' && instances.every(hasNoFault);
   return { service, level, ...(isPlanned && { isPlanned }), usable, total, trouble };
@@ -97,7 +97,7 @@ export function worstInstanceFirst(a: Ranked, b: Ranked): number {
 }
 
 /** Describes the problem of an instance. Returns an empty string if the instance is healthy. */
-export function troubleOf(instance: Summarised): string {
+export function problemOf(instance: Summarised): string {
   const { nodeStatus, mode, checks, nodeHealth } = instance;
   const reason = instance.maintenanceReason || instance.nodeMaintenanceReason;
   if (nodeStatus === 'failed') return 'node failed';
@@ -119,13 +119,13 @@ export function troubleOf(instance: Summarised): string {
 }
 
 /** Lists the worst few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */
-export function troublesText<T extends Summarised>(
+export function problemsText<T extends Summarised>(
   instances: readonly T[],
   nameOf: (instance: T) => string,
 ): string {
   const ill = instances
-    .filter((one) => troubleOf(one) !== '')
-    .map((one) => ({ rank: troubleRank(one), text: `${nameOf(one)}: ${troubleOf(one)}` }))
+    .filter((one) => problemOf(one) !== '')
+    .map((one) => ({ rank: problemRank(one), text: `${nameOf(one)}: ${problemOf(one)}` }))
     .toSorted((a, b) => a.rank - b.rank || (a.text < b.text ? -1 : 1))
     .map(({ text }) => text);
   const more = ill.length - namedMax;
@@ -133,7 +133,7 @@ export function troublesText<T extends Summarised>(
 }
 
 /** Ranks the problem of an instance, from 0 for the worst. Planned absences come after all faults. */
-function troubleRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): number {
+function problemRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): number {
   if (nodeStatus === 'failed') return 0;
   if (mode !== 'serving') return 4;
   const statuses = new Set([nodeHealth, ...checks.map(({ status }) => status)]);
@@ -143,7 +143,7 @@ function troubleRank({ nodeStatus, mode, checks, nodeHealth }: Summarised): numb
 
 function hasNoFault(instance: Summarised): boolean {
   const isTakenOut = instance.mode !== 'serving' && instance.nodeStatus !== 'failed';
-  return isTakenOut || troubleOf(instance) === '';
+  return isTakenOut || problemOf(instance) === '';
 }
 
 function levelOf(usable: number, total: number, trouble: string): ServiceLevel {

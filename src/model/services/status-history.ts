@@ -33,7 +33,7 @@ export interface OutputsResponse {
 }
 
 /** How long an instance has had the troubled `status` that a reader shows. Its owner may already have another one. */
-export function troubleAgeMs(
+export function problemAgeMs(
   status: string,
   history: StatusHistory | undefined,
 ): number | undefined {

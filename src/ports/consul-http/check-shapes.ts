@@ -20,14 +20,14 @@ export function nodeChecks(
   context: ShapeContext,
   hasStaleServices = member.status === 'failed' && context.hasStaleServices(member.name),
 ): readonly HealthCheck[] {
-  const trouble = `Agent not live or unreachable${hasStaleServices ? '; its services are kept for now' : ''}`;
+  const problem = `Agent not live or unreachable${hasStaleServices ? '; its services are kept for now' : ''}`;
   const serf = checkShape(
     {
       node: member.name,
       id: 'serfHealth',
       name: 'Serf Health Status',
       status: serfStatus(member, hasStaleServices),
-      output: isWell(member) ? 'Agent alive and reachable' : trouble,
+      output: isWell(member) ? 'Agent alive and reachable' : problem,
     },
     context.index(`node/${member.name}`),
   );

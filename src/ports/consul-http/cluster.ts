@@ -25,8 +25,8 @@ import { OutputCache } from './output-cache.ts';
 import { ResponseCache } from './response-cache.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
-import { Troubled } from './troubled.ts';
-import type { BadStatus, CheckOwners } from './troubled.ts';
+import { UnhealthyIndex } from './unhealthy-index.ts';
+import type { BadStatus, CheckOwners } from './unhealthy-index.ts';
 
 export interface ClusterOptions {
   readonly datacenter: string;
@@ -56,7 +56,7 @@ export class ConsulCluster {
   readonly #subscription = new Subscription();
   /** The address and metadata of each member as JSON, for detecting changes. */
   readonly #nodes = new Map<string, string>();
-  readonly #troubled = new Map<string, Troubled>();
+  readonly #unhealthy = new Map<string, UnhealthyIndex>();
 
   constructor(
     node: FolkmootNode,
@@ -90,8 +90,8 @@ export class ConsulCluster {
       this.#note(member, member.status);
       this.indexes.addMember(member.name);
     }
-    this.#followTroubled('warning');
-    this.#followTroubled('critical');
+    this.#followUnhealthy('warning');
+    this.#followUnhealthy('critical');
     internalsOf(node).onClose.add(this, () => this.close());
     this.#subscription.add(
       registry.changed$.subscribe((services) => this.#servicesChanged(services)),
@@ -145,7 +145,7 @@ export class ConsulCluster {
   withChecksIn(state: string): CheckOwners {
     if (state === 'any' || state === 'passing')
       return { members: this.members, instances: this.allInstances() };
-    return this.#troubled.get(state)?.owners ?? { members: [], instances: [] };
+    return this.#unhealthy.get(state)?.owners ?? { members: [], instances: [] };
   }
 
   /** The service instances that a member offers. */
@@ -178,15 +178,15 @@ export class ConsulCluster {
     this.indexes.wakeAll();
   }
 
-  #followTroubled(status: BadStatus): void {
+  #followUnhealthy(status: BadStatus): void {
     const { node, registry } = this;
-    const troubled = new Troubled(status, node.members);
+    const unhealthy = new UnhealthyIndex(status, node.members);
     for (const now of this.allInstances().concat(registry.listed(nodeRecordService)))
-      troubled.instanceChanged({ before: undefined, now });
+      unhealthy.instanceChanged({ before: undefined, now });
     this.#subscription.add(
-      internalsOf(node).feed.members$.subscribe((name) => troubled.memberChanged(name)),
+      internalsOf(node).feed.members$.subscribe((name) => unhealthy.memberChanged(name)),
     );
-    this.#troubled.set(status, troubled);
+    this.#unhealthy.set(status, unhealthy);
   }
 
   /** Called when a member's address or metadata has changed. Wakes the queries about that member and its services. */
@@ -220,8 +220,8 @@ export class ConsulCluster {
     this.context.own.changed(services);
     const keys = new Set<string>();
     for (const [service, changes] of services) {
-      for (const troubled of this.#troubled.values()) {
-        for (const change of changes) troubled.instanceChanged(change);
+      for (const unhealthy of this.#unhealthy.values()) {
+        for (const change of changes) unhealthy.instanceChanged(change);
       }
       const ofChanges =
         service === nodeRecordService

@@ -58,7 +58,7 @@ export class UdpListener {
     if (!this.#isIpv4Only && !hasDualStackUdp()) {
       await this.#bind(this.#address.ip === '::' ? '0.0.0.0' : '::');
     }
-    if (hasRivalAddresses()) {
+    if (hasAmbiguousSource()) {
       warnOfUsage(
         'This machine has several addresses, and DNS answers over UDP may come from the wrong one. Let the DNS server listen on one address.',
       );
@@ -141,7 +141,7 @@ function ownAddresses(): ReadonlySet<string> | undefined {
 }
 
 /** Whether other machines can ask two addresses of one IP version, of which the kernel picks one for its answers. */
-function hasRivalAddresses(): boolean {
+function hasAmbiguousSource(): boolean {
   const ips = [...(ownAddresses() ?? [])].filter((ip) => !ip.includes('%') && !isLoopback(ip));
   return ips.length > new Set(ips.map((ip) => ip.includes(':'))).size;
 }

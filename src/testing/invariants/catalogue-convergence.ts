@@ -50,7 +50,7 @@ function first(
 }
 
 function differenceFromWanted({ node, state }: Holder): string | undefined {
-  const { wanted } = node.catalogueSide;
+  const { wanted } = node.catalogueCopy;
   if (sameBodies(state, wanted)) return undefined;
   const ids = [...wanted.keys()].slice(0, 10).join(' ');
   return `${node.id} offers ${describeState(state)}, and was asked for {${ids}} (${wanted.size})`;

@@ -25,7 +25,7 @@ import {
   describePacket,
   describeUserOutput,
 } from '../tracing/describe.ts';
-import { CatalogueSide } from './catalogue-side.ts';
+import { CatalogueCopy } from './catalogue-copy.ts';
 import { CommandTable } from './command-table.ts';
 import type { PendingCommand } from './command-table.ts';
 import { forkRandom } from '../fork-random.ts';
@@ -36,7 +36,7 @@ import type { SimulatedNodeSetup } from './node-setup.ts';
 import type { DownReason, NodeView } from './node-view.ts';
 import { NetworkedNode } from './networked-node.ts';
 import { PauseState } from './pause-state.ts';
-import type { ProcessSide } from './process-side.ts';
+import type { ProcessHooks } from './process-hooks.ts';
 import { KernelBuffer } from './inbox.ts';
 import type { SimulatedStream, Datagram, ExchangeOutcome } from '../occurrence.ts';
 import { unreadable } from '../network/stream-bytes.ts';
@@ -68,9 +68,9 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
   /** Simulates the main thread's copy of the service catalogue, and checks the catalogue's invariants. */
-  readonly catalogueSide: CatalogueSide;
+  readonly catalogueCopy: CatalogueCopy;
   /** The simulated process that hosts the engine. If there is none, the simulator answers the engine's requests. */
-  #process: ProcessSide | undefined;
+  #process: ProcessHooks | undefined;
   readonly #io: EngineIo = {
     send: (packet) => this.world.send(this, packet),
     dial: (exchange) => this.world.dial(this, exchange),
@@ -91,7 +91,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     },
     catalogueChanged: (owner) => {
       if (this.#process !== undefined) return this.#process.listener.catalogueChanged(owner);
-      this.catalogueSide.changed(owner);
+      this.catalogueCopy.changed(owner);
       this.#emitOutput({ kind: 'catalogue-changed', owner });
     },
     outputsOf: (id) => this.#process?.listener.outputsOf(id) ?? this.outputsListener?.(id) ?? null,
@@ -102,7 +102,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.clock = new NodeClock(setup.clockOffsetMs);
     this.inbox = new KernelBuffer(setup.receiveBufferBytes);
     const othersChecked = this.isFullyChecked ? 'all' : 'own';
-    this.catalogueSide = new CatalogueSide(this, {
+    this.catalogueCopy = new CatalogueCopy(this, {
       history: world.catalogues,
       random: forkRandom(world.seed, `main/${setup.id}`),
       checks: world.checks === 'none' ? 'none' : othersChecked,
@@ -169,7 +169,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /** Attaches a simulated process. The process receives the engine's outputs and answers the engine's requests. */
-  attach(process: ProcessSide | undefined, security: Security): void {
+  attach(process: ProcessHooks | undefined, security: Security): void {
     this.#process = process;
     this.security = security;
     this.#commands.keepBelow(ownCommandsFrom);
@@ -231,7 +231,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#running();
     const pending = this.#commands.add(command, done, id);
     this.#trace('command', describeCommand(command));
-    if (this.#process === undefined) this.catalogueSide.commanded(pending.id, command);
+    if (this.#process === undefined) this.catalogueCopy.commanded(pending.id, command);
     this.#step({ kind: 'command', id: pending.id, command });
     return pending;
   }
@@ -323,7 +323,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   checkAll(): void {
     if (!this.isUp) return;
     this.#checker?.complete();
-    this.catalogueSide.complete();
+    this.catalogueCopy.complete();
     this.#failOnProblem();
   }
 
@@ -407,7 +407,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     if (!this.isUp) return;
     for (const output of this.#outputsOf(engine, input)) dispatch(output, this.#io, this.#listener);
     this.#checker?.stepped();
-    this.catalogueSide.stepped();
+    this.catalogueCopy.stepped();
     this.#failOnProblem();
     if (this.#hasLostName) {
       world.stopped(this, 'name-lost');
@@ -455,7 +455,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#process?.listener.answered(id, result);
     const pending = this.#commands.answer(id, result);
     if (pending === undefined) return this.world.fail(`${this.id}: command ${id} answered twice`);
-    this.catalogueSide.answered(id, result.ok);
+    this.catalogueCopy.answered(id, result.ok);
     const outcome = result.ok ? 'done' : result.error.code;
     this.#trace('answered', `${pending.command.kind} ${outcome}`);
     // Delay the callback until this engine step has ended, because the callback may start another step.
@@ -475,7 +475,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   #failOnProblem(): void {
-    const problem = this.#checker?.problem ?? this.catalogueSide.problem;
+    const problem = this.#checker?.problem ?? this.catalogueCopy.problem;
     if (problem !== undefined) this.world.fail(`${this.id}: ${problem}`);
   }
 

@@ -54,9 +54,9 @@ export async function startShared(
       // The presence socket tells new processes that this process exists. Recreate the socket's file if it was deleted.
       // Without the file, a new process could start an engine that knows no members.
       void presence?.then((socket) => socket?.keep());
-      const message = (told: ToHost): void => {
-        if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
-        instanceListener.message(told);
+      const message = (sent: ToHost): void => {
+        if (sent.kind === 'keys') remember({ keysVersion: sent.version ?? 0 });
+        instanceListener.message(sent);
       };
       instance = new SharedInstance({
         runtime: resumed,

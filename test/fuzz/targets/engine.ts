@@ -7,7 +7,7 @@ import { openPacket } from '../../../src/wire/packet.ts';
 import { StreamReader } from '../../../src/wire/stream.ts';
 import { addressOf, alive, Harness } from '../../support/engine/harness.ts';
 import { protocolWords } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { hexOf } from '../vectors.ts';
 
@@ -91,12 +91,12 @@ function streamMessage(bytes: Uint8Array, isDialer: boolean) {
 /** Whatever a node is told, what it sends is sound, and what it keeps is bounded. */
 function check(harness: Harness): void {
   const { engine, outputs } = harness;
-  demand(engine.members.size <= 2 * membersMax + 2, `${engine.members.size} members`);
+  assertThat(engine.members.size <= 2 * membersMax + 2, `${engine.members.size} members`);
   for (const output of outputs) {
     if (output.kind !== 'send') continue;
     const { message } = output;
-    demand(message.length <= limits.packetBytesMax, `a packet of ${message.length} bytes`);
-    demand(openPacket(message, plain).drops.length === 0, 'it sends what it would drop');
+    assertThat(message.length <= limits.packetBytesMax, `a packet of ${message.length} bytes`);
+    assertThat(openPacket(message, plain).drops.length === 0, 'it sends what it would drop');
   }
 }
 

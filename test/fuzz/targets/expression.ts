@@ -8,7 +8,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import { parseEventFilters } from '../../../src/ports/rpc/event-filter.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { isUsableExpression } from '../../../src/wire/filters.ts';
-import { demand, words } from '../fuzz-target.ts';
+import { assertThat, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 
 const decoder = new TextDecoder();
@@ -88,7 +88,7 @@ export const target: FuzzTarget = {
     codec.matchesFilters([codec.encodeFilter(filter)], me);
     parseEventFilters(text);
     const duration = parseGoDuration(text);
-    demand(duration === undefined || !Number.isNaN(duration), 'a duration that is no number');
+    assertThat(duration === undefined || !Number.isNaN(duration), 'a duration that is no number');
     told(() => parseHandlerScripts([text]));
     told(() => parseAgentFlags(text.split(' ')));
     try {
@@ -104,6 +104,6 @@ function told(read: () => unknown): void {
   try {
     read();
   } catch (error) {
-    demand(FolkmootError.is(error), String(error));
+    assertThat(FolkmootError.is(error), String(error));
   }
 }

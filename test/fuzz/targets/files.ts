@@ -6,7 +6,7 @@ import { configKeys } from '../../../src/agent/config/config-keys.ts';
 import { parseTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { parseKeyring } from '../../../src/workers/storage/keyring-file.ts';
-import { demand, words } from '../fuzz-target.ts';
+import { assertThat, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { bytesOfFile, wrapped } from '../vectors.ts';
 
@@ -16,8 +16,8 @@ const decoder = new TextDecoder();
 const readers: readonly ((text: string) => void)[] = [
   (text) => {
     const keys = parseKeyring(text, 'keyring.json');
-    demand(keys.length > 0, 'a keyring without keys');
-    demand(
+    assertThat(keys.length > 0, 'a keyring without keys');
+    assertThat(
       keys.every(({ length }) => [16, 24, 32].includes(length)),
       'a key of another size',
     );
@@ -28,7 +28,7 @@ const readers: readonly ((text: string) => void)[] = [
   },
   (text) => {
     for (const value of parseTagsFile(text, 'tags.json').values()) {
-      demand(typeof value === 'string', 'a tag that is no text');
+      assertThat(typeof value === 'string', 'a tag that is no text');
     }
   },
 ];
@@ -77,7 +77,7 @@ export const target: FuzzTarget = {
     try {
       read?.(decoder.decode(input.subarray(1)));
     } catch (error) {
-      demand(FolkmootError.is(error) && error.code === 'ERR_OPTION', String(error));
+      assertThat(FolkmootError.is(error) && error.code === 'ERR_OPTION', String(error));
     }
   },
 };

@@ -4,7 +4,7 @@ import { answersTo, questionOf, responseOf } from '../../../src/seeds/mdns/mdns-
 import { readMessage } from '../../../src/seeds/mdns/mdns-reader.ts';
 import { serviceName } from '../../../src/seeds/mdns/mdns-names.ts';
 import { ServiceFinder } from '../../../src/seeds/mdns/service-finder.ts';
-import { demand, words } from '../fuzz-target.ts';
+import { assertThat, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 
 const service = {
@@ -44,7 +44,7 @@ export const target: FuzzTarget = {
     }
     const finder = new ServiceFinder(serviceName('blue'), namesMax);
     const { addresses, missing } = finder.read(message);
-    demand(addresses.length <= namesMax, 'too many addresses');
+    assertThat(addresses.length <= namesMax, 'too many addresses');
     for (const { name, type } of missing) questionOf(name, type);
   },
 };

@@ -6,7 +6,7 @@ import { MsgpackReader } from '../../../src/wire/msgpack-reader.ts';
 import { MsgpackScanner } from '../../../src/wire/msgpack-scanner.ts';
 import { readOrNothing } from '../../../src/wire/struct.ts';
 import { protocolWords } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { hexOf } from '../vectors.ts';
 
@@ -25,10 +25,10 @@ export const target: FuzzTarget = {
   run(input) {
     const text = codec.decodeText(input);
     // Texts that are no UTF-8 survive, whatever they are.
-    demand(Buffer.compare(codec.encodeText(text), input) === 0, 'the text became another');
+    assertThat(Buffer.compare(codec.encodeText(text), input) === 0, 'the text became another');
     const { tags } = codec.readMeta(input);
     const again = codec.readMeta(codec.encodeTags(tags)).tags;
-    demand(again.size === tags.size, 'tags were lost');
+    assertThat(again.size === tags.size, 'tags were lost');
     const coordinate = codec.decodeCoordinate(input);
     if (coordinate !== undefined) codec.encodeCoordinate(coordinate);
     const filter = readOrNothing(() => readFilter(input));
@@ -49,12 +49,12 @@ function readAnything(input: Uint8Array): void {
     reader.skip();
     return reader.position;
   });
-  demand(end === skipped, 'reader and scanner see different ends');
+  assertThat(end === skipped, 'reader and scanner see different ends');
   for (const read of reads) {
     const reader = new MsgpackReader(input);
     const value = readOrNothing(() => [read(reader)]);
     const isScalar = value !== undefined && end !== undefined;
-    if (isScalar) demand(reader.position <= end, 'it read more than one value');
+    if (isScalar) assertThat(reader.position <= end, 'it read more than one value');
   }
 }
 

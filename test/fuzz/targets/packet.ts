@@ -4,7 +4,7 @@ import { codec } from '../../../src/wire/codec.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { openPacket } from '../../../src/wire/packet.ts';
 import { protocolWords } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { hexOf, unwrapped, wrapped } from '../vectors.ts';
 import { wrapPacket } from '../wrapping.ts';
@@ -30,10 +30,10 @@ export const target: FuzzTarget = {
   run(input) {
     const { bytes, security } = wrapPacket(input);
     const { messages, drops } = openPacket(bytes, security);
-    demand(messages.length + drops.length <= limits.packetPartsMax + 1, 'too many parts');
+    assertThat(messages.length + drops.length <= limits.packetPartsMax + 1, 'too many parts');
     for (const message of messages) {
       // What was read can be written: nodes pass on what they hear.
-      demand(codec.encode(message).length > 0, 'nothing was written');
+      assertThat(codec.encode(message).length > 0, 'nothing was written');
       if (message.kind === 'user') codec.decodeSerf(message.payload);
       if (message.kind === 'alive') readAlive(message.meta, message.address);
       if (message.kind === 'ack' && message.payload !== null) {
@@ -48,7 +48,7 @@ function readAlive(meta: Uint8Array | null, address: Uint8Array | null): void {
   const { tags } = codec.readMeta(meta);
   codec.encodeTags(tags);
   const ip = codec.ipText(address ?? new Uint8Array(0));
-  if (ip !== undefined) demand(codec.ipBytes(ip).length > 0, 'an address without bytes');
+  if (ip !== undefined) assertThat(codec.ipBytes(ip).length > 0, 'an address without bytes');
 }
 
 /** LZW inside a compress message. */

@@ -3,7 +3,7 @@
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { textOf } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -27,7 +27,7 @@ export const target: FuzzTarget = {
     // The array may hold more, which is passed over: so only the value is compared.
     if (record !== undefined && record.checks.every(({ status }) => status.length > 0)) {
       const again = decodeServiceRecord('api-1', encodeServiceRecord(record));
-      demand(isDeepStrictEqual(again, record), 'written and read again it is another record');
+      assertThat(isDeepStrictEqual(again, record), 'written and read again it is another record');
     }
     const answer = decodeCheckOutputs(input);
     if (answer !== undefined) encodeCheckOutputs(answer.outputs, answer.history);

@@ -3,7 +3,7 @@
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { protocolWords } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { hexOf } from '../vectors.ts';
 
@@ -25,15 +25,16 @@ export const target: FuzzTarget = {
     const { value } = read;
     const written = codec.encodeSerf(value);
     const again = codec.decodeSerf(written);
-    demand(again.ok, `what was written of a ${value.kind} cannot be read`);
-    demand(again.value.kind === value.kind, 'what was written is something else');
-    demand(sameBytes(codec.encodeSerf(again.value), written), 'written again it is different');
+    assertThat(again.ok, `what was written of a ${value.kind} cannot be read`);
+    assertThat(again.value.kind === value.kind, 'what was written is something else');
+    assertThat(sameBytes(codec.encodeSerf(again.value), written), 'written again it is different');
     if (value.kind === 'query') codec.matchesFilters(value.filters, me);
     if (value.kind === 'query' || value.kind === 'query-response') {
       if (value.payload !== null) codec.decodeSerf(value.payload);
     }
     if (value.kind === 'catalogue-deltas') {
-      for (const delta of value.deltas) demand(codec.deltaBytes(delta) > 0, 'a delta of no bytes');
+      for (const delta of value.deltas)
+        assertThat(codec.deltaBytes(delta) > 0, 'a delta of no bytes');
     }
   },
 };

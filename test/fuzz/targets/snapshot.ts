@@ -7,7 +7,7 @@ import type { TextCodec } from '../../../src/snapshot/snapshot-line.ts';
 import { SnapshotReplay } from '../../../src/snapshot/snapshot-replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { replaySnapshot } from '../../support/results/replay-snapshot.ts';
-import { demand, words } from '../fuzz-target.ts';
+import { assertThat, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { bytesOfFile } from '../vectors.ts';
 
@@ -49,18 +49,21 @@ export const target: FuzzTarget = {
     for (const rejoinAfterLeave of [false, true]) {
       const options = { text, rejoinAfterLeave, nodesMax: 64 };
       const state = replaySnapshot(input, options);
-      demand(state.wholeBytes + state.tornBytes === input.length, 'bytes went missing');
-      demand(state.nodes.size <= options.nodesMax, 'too many nodes');
+      assertThat(state.wholeBytes + state.tornBytes === input.length, 'bytes went missing');
+      assertThat(state.nodes.size <= options.nodesMax, 'too many nodes');
       const inPieces = new SnapshotReplay(options);
       const step = 1 + (input.length % 97);
       for (let at = 0; at < input.length; at += step) inPieces.push(input.subarray(at, at + step));
       inPieces.end();
-      demand(isDeepStrictEqual(inPieces.state, state), 'in pieces it says something else');
+      assertThat(isDeepStrictEqual(inPieces.state, state), 'in pieces it says something else');
       const lines = [...state.nodes].map(([name, address]) =>
         formatLine({ kind: 'alive', name, address }),
       );
       const again = replaySnapshot(text.encode(lines.join('')), options);
-      demand(isDeepStrictEqual(again.nodes, state.nodes), 'written anew it says something else');
+      assertThat(
+        isDeepStrictEqual(again.nodes, state.nodes),
+        'written anew it says something else',
+      );
     }
   },
 };

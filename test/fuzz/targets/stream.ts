@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { codec } from '../../../src/wire/codec.ts';
 import { sealStream, StreamReader } from '../../../src/wire/stream.ts';
 import { protocolWords } from '../dictionary.ts';
-import { demand } from '../fuzz-target.ts';
+import { assertThat } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { hexOf, unwrapped, wrapped } from '../vectors.ts';
 import { wrapStream } from '../wrapping.ts';
@@ -38,7 +38,7 @@ export const target: FuzzTarget = {
     for (let at = 0; at < bytes.length; at += step) inPieces.push(bytes.subarray(at, at + step));
     const read = whole.end();
     // However it is cut, it is the same message, or fails for the same reason.
-    demand(isDeepStrictEqual(read, inPieces.end()), 'in pieces it is another message');
+    assertThat(isDeepStrictEqual(read, inPieces.end()), 'in pieces it is another message');
     if (read.kind !== 'message') return;
     const { message } = read;
     const isSendable = message.kind !== 'error' || message.text !== '';

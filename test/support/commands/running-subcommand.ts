@@ -9,7 +9,7 @@ import { noHost } from './cli.ts';
 // Node.js blocks while it loads modules. In the middle of a test, that can outlast the short lease of a registry.
 await Promise.all([
   loadSubcommands(),
-  import('../../../src/backends/mirror/open-side.ts'),
+  import('../../../src/backends/mirror/open-adapter.ts'),
   import('../../../src/backends/mirror/run-mirror.ts'),
 ]);
 

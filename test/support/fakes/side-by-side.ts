@@ -2,8 +2,8 @@
 
 import { resolveServerOptions } from '../../../src/backends/settings/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
-import { serverSide } from '../../../src/backends/mirror/server-side.ts';
-import type { Side } from '../../../src/backends/mirror/side.ts';
+import { serverAdapter } from '../../../src/backends/mirror/server-adapter.ts';
+import type { RegistryAdapter } from '../../../src/backends/mirror/registry-adapter.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import type { FakeServer } from './fake-backend.ts';
 
@@ -12,8 +12,8 @@ export function openOn(server: FakeServer, name: string): Promise<Registry> {
   return openServerRegistry(server.connect(), options);
 }
 
-export function sideOn(server: FakeServer): Promise<Side> {
-  return serverSide((more) =>
+export function adapterOn(server: FakeServer): Promise<RegistryAdapter> {
+  return serverAdapter((more) =>
     openServerRegistry(server.connect(), resolveServerOptions({ logger: false, ...more })),
   );
 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 
 import { nodeRecordId } from '../../../src/model/services/service.ts';
 import type { CheckStatus, ServiceMode } from '../../../src/model/services/service.ts';
-import { changesText, troubleAgeMs } from '../../../src/model/services/status-history.ts';
+import { changesText, problemAgeMs } from '../../../src/model/services/status-history.ts';
 import { decodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import {
   refused,
@@ -86,7 +86,7 @@ it('counts from the failure of a check of the node', async () => {
 it('gives a passing instance no age of a trouble', async () => {
   const owner = new Owner();
   await owner.register([ttl]);
-  expect(troubleAgeMs('passing', owner.history)).toBeUndefined();
+  expect(problemAgeMs('passing', owner.history)).toBeUndefined();
 });
 
 it.each<[CheckStatus[], string]>([

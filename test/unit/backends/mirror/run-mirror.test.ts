@@ -8,7 +8,7 @@ import type { MirrorState } from '../../../../src/backends/mirror/run-mirror.ts'
 import type { Registry, ServiceInstance } from '../../../../src/registry/api.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import { FakeServer } from '../../../support/fakes/fake-backend.ts';
-import { openOn, sideOn } from '../../../support/fakes/side-by-side.ts';
+import { openOn, adapterOn } from '../../../support/fakes/side-by-side.ts';
 
 const ttlMs = 3_000;
 const copied = { 'mirrored-from': 'a' };
@@ -30,9 +30,9 @@ class Mirror implements AsyncDisposable {
   }
 
   async #run(from: FakeServer, to: FakeServer, since: number): Promise<void> {
-    const sides = { from: await sideOn(from), to: await sideOn(to) };
+    const registries = { from: await adapterOn(from), to: await adapterOn(to) };
     await runMirror({
-      sides,
+      registries,
       name: this.name,
       group: 'all',
       since,
@@ -43,7 +43,7 @@ class Mirror implements AsyncDisposable {
       },
       warn: (text) => this.warnings.push(text),
     });
-    await Promise.all([sides.from, sides.to].map((side) => side[Symbol.asyncDispose]()));
+    await Promise.all([registries.from, registries.to].map((one) => one[Symbol.asyncDispose]()));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -115,7 +115,7 @@ describe('a mirror', () => {
     await a.register({ service: 'api', port: 1 });
     await b.register({ service: 'api', port: 2 });
     await waitFor(() => a.resolve('api').length === 2 && b.resolve('api').length === 2);
-    // As a program that moves: it stands on both sides for a while, at the same address.
+    // As a program that moves: it stands in both registries for a while, at the same address.
     const moved = await b.register({ service: 'api', id: 'moved', port: 1 });
     await waitFor(() => there.state?.copies === 0);
     await waitFor(() => all(b, 'api').length === 2);

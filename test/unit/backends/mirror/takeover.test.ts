@@ -7,7 +7,10 @@ import { candidateInput, cutOffSince } from '../../../../src/backends/mirror/can
 import { wantedCopies } from '../../../../src/backends/mirror/copies.ts';
 import type { CopyWriter } from '../../../../src/backends/mirror/copy-writer.ts';
 import { runMirror } from '../../../../src/backends/mirror/run-mirror.ts';
-import type { Side, Snapshot } from '../../../../src/backends/mirror/side.ts';
+import type {
+  RegistryAdapter,
+  Snapshot,
+} from '../../../../src/backends/mirror/registry-adapter.ts';
 import type { ServiceInput, ServiceInstance } from '../../../../src/registry/api.ts';
 
 const ttlMs = 15_000;
@@ -59,7 +62,7 @@ async function start(originals: ServiceInstance[], listed: ServiceInstance[], mo
   };
   const sideOf = (instances: readonly ServiceInstance[]) => {
     const snapshot$ = new BehaviorSubject<Snapshot>({ instances, outdated: '' });
-    const remove: Side['remove'] = async ({ id }) => void removed.push(id);
+    const remove: RegistryAdapter['remove'] = async ({ id }) => void removed.push(id);
     const set = async (now: readonly ServiceInstance[], outdated = ''): Promise<void> => {
       snapshot$.next({ instances: now, outdated });
       await vi.advanceTimersByTimeAsync(0);
@@ -82,7 +85,7 @@ async function start(originals: ServiceInstance[], listed: ServiceInstance[], mo
     group: 'all',
     since: 2,
     ttlMs,
-    sides: { from: source, to: target },
+    registries: { from: source, to: target },
     stop$,
     copied: () => undefined,
     warn: (text) => warnings.push(text),

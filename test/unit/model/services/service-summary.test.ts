@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { conditionOf, troubleOf } from '../../../../src/model/services/service-summary.ts';
+import { conditionOf, problemOf } from '../../../../src/model/services/service-summary.ts';
 
 const healthy = { node: 'a', nodeStatus: 'alive', mode: 'serving', checks: [] } as const;
 const slow = { name: 'http', status: 'warning' } as const;
@@ -26,7 +26,7 @@ it.each([
 });
 
 it('the problem of an instance begins with its critical checks, and with those of its node', () => {
-  expect(troubleOf({ ...healthy, checks: [slow, broken], nodeHealth: 'critical' })).toBe(
+  expect(problemOf({ ...healthy, checks: [slow, broken], nodeHealth: 'critical' })).toBe(
     'queue critical, node check critical, http warning',
   );
 });

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { serverSide } from '../../../../src/backends/mirror/server-side.ts';
+import { serverAdapter } from '../../../../src/backends/mirror/server-adapter.ts';
 import { servers } from '../../../../src/backends/mirror/servers.ts';
 import { openServerRegistry } from '../../../../src/backends/server-registry.ts';
 import type { RenewalPolicy } from '../../../../src/backends/session/renewal-policy.ts';
@@ -24,13 +24,13 @@ it.each([
     setRenewalPolicy: (given: RenewalPolicy) => (renewalPolicy ??= given),
     close: async () => undefined,
   } as unknown as Registry;
-  await using side = await serverSide(
+  await using adapter = await serverAdapter(
     async ({ services }) =>
       services === undefined ? openOn(new FakeServer(), 'reader') : registry,
     undefined,
     servers[scheme],
   );
-  await using writer = await side.openWriter('one', 15_000, 1_667);
+  await using writer = await adapter.openWriter('one', 15_000, 1_667);
   const register = (length: number) =>
     Promise.all(Array.from({ length }, () => writer.register({ service: 'web' })));
   await register(300);
@@ -45,10 +45,10 @@ it('a mirror renews its copies at the given pace, and restores lost ones only un
   const server = new FakeServer();
   const clock = new FakeClock();
   const tools = { clock, random: () => 0, pause: pauseOn(clock) };
-  await using side = await serverSide((more) =>
+  await using adapter = await serverAdapter((more) =>
     openServerRegistry(server.connect(), resolveServerOptions({ logger: false, ...more }), tools),
   );
-  await using writer = await side.openWriter('one', 15_000, 1_000);
+  await using writer = await adapter.openWriter('one', 15_000, 1_000);
   await writer.register({ service: 'web', port: 80 });
   // The first interval has begun before the mirror could shorten it.
   await pass(clock, 5_000);

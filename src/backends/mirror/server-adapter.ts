@@ -9,8 +9,8 @@ import { registryLimitOptions } from '../../registry/options/registry-options.ts
 import type { ServerRegistry } from '../server-registry.ts';
 import { pacedReads } from './paced-reads.ts';
 import { ServerWriter } from './server-writer.ts';
-import { gatherMs } from './side.ts';
-import type { Side, Snapshot } from './side.ts';
+import { gatherMs } from './registry-adapter.ts';
+import type { RegistryAdapter, Snapshot } from './registry-adapter.ts';
 
 /** The highest allowed size limits. The target registry uses them, because copied services may exceed the defaults. */
 const widest = Object.fromEntries(
@@ -44,11 +44,11 @@ const renewMsEach = 5;
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
 /** Connects to a server, such as Consul, for mirroring or comparison. By default, watches all services. */
-export async function serverSide(
+export async function serverAdapter(
   connect: ConnectServer,
   services?: readonly string[],
   { renewsEachCopy = false, writesMax }: CopyRules = {},
-): Promise<Side> {
+): Promise<RegistryAdapter> {
   const open = connect as (options: ServerRegistryOptions) => Promise<ServerRegistry>; // Every backend returns one.
   const registry = await open({});
   const read = (): Snapshot => ({

@@ -13,7 +13,7 @@ export interface CheckOwners {
 
 export type BadStatus = 'warning' | 'critical';
 
-export class Troubled {
+export class UnhealthyIndex {
   readonly #status: BadStatus;
   readonly #members: ReadonlyMap<string, Member>;
   readonly #failed = new Set<string>();
@@ -45,8 +45,8 @@ export class Troubled {
   }
 
   instanceChanged({ before, now }: InstanceChange): void {
-    if (now !== undefined && this.#isTroubled(now)) this.#put(now);
-    else if (before !== undefined && this.#isTroubled(before)) this.#remove(before);
+    if (now !== undefined && this.#isUnhealthy(now)) this.#put(now);
+    else if (before !== undefined && this.#isUnhealthy(before)) this.#remove(before);
   }
 
   #put(instance: ServiceInstance): void {
@@ -62,7 +62,7 @@ export class Troubled {
   }
 
   /** Draining and maintenance show as an extra check, which is critical. */
-  #isTroubled({ mode, checks, nodeMaintenanceReason }: ServiceInstance): boolean {
+  #isUnhealthy({ mode, checks, nodeMaintenanceReason }: ServiceInstance): boolean {
     const isOut = mode !== 'serving' || nodeMaintenanceReason !== undefined;
     if (isOut && this.#status === 'critical') return true;
     return checks.some(({ status }) => status === this.#status);

@@ -37,7 +37,7 @@ interface KnownOwner {
   readonly state: OwnerState;
 }
 
-export class CatalogueSide {
+export class CatalogueCopy {
   readonly #node: CheckedNode;
   readonly #history: CatalogueHistory;
   readonly #checks: CatalogueChecks;

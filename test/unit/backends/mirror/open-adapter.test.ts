@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { openSide } from '../../../../src/backends/mirror/open-side.ts';
+import { openAdapter } from '../../../../src/backends/mirror/open-adapter.ts';
 import { silentLogger } from '../../../../src/node/logger.ts';
 
 const tools = {
@@ -17,17 +17,17 @@ it.each([
   ['consul://a#part', /is not valid/],
   ['consul://a?datacenter=x', /has the unknown setting 'datacenter'. The settings are tls, dc/],
   ['consul://a?tls=true', /\$CONSUL_CACERT cannot be read/],
-])('opening a side of a mirror refuses %s', async (url, reason) => {
-  const opening = openSide(url, tools);
+])('opening a registry of a mirror refuses %s', async (url, reason) => {
+  const opening = openAdapter(url, tools);
   await expect(opening).rejects.toMatchObject({
     code: 'ERR_OPTION',
     message: expect.stringMatching(reason),
   });
 });
 
-it('opening a side of a mirror refuses a CA file that has no end', async () => {
+it('opening a registry of a mirror refuses a CA file that has no end', async () => {
   const endless = { ...tools, environment: { CONSUL_CACERT: '/dev/zero' } };
-  await expect(openSide('consul://a?tls=true', endless)).rejects.toThrow(
+  await expect(openAdapter('consul://a?tls=true', endless)).rejects.toThrow(
     'more than the 1048576 bytes',
   );
 });

@@ -1,4 +1,4 @@
-/** Defines a side: one of the two registries that are compared or mirrored. A side uses either gossip or a server. */
+/** What a mirror or a comparison needs of its source and its target. Each uses either gossip or a server. */
 
 import type { Observable } from 'rxjs';
 
@@ -12,7 +12,7 @@ export interface Snapshot {
   readonly outdated: string;
 }
 
-export interface Side extends AsyncDisposable {
+export interface RegistryAdapter extends AsyncDisposable {
   /** Emits the current state on subscription, and again after each change. */
   readonly snapshot$: Observable<Snapshot>;
   /**

@@ -3,14 +3,14 @@
 import type { NodeLogger } from '../../node/logger.ts';
 import { mirrorService } from '../../registry/comparison.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
-import { gossipSide } from './gossip-side.ts';
-import { serverSide } from './server-side.ts';
+import { gossipAdapter } from './gossip-adapter.ts';
+import { serverAdapter } from './server-adapter.ts';
 import { ServerUrl, urlError } from './server-url.ts';
 import type { Variables } from './server-url.ts';
-import type { Side } from './side.ts';
+import type { RegistryAdapter } from './registry-adapter.ts';
 import { servers } from './servers.ts';
 
-export interface SideTools {
+export interface AdapterTools {
   /** Connects to a Folkmoot agent. This is called only if the registry's URL is `gossip`. */
   connectAgent(this: void): Promise<RpcClient>;
   readonly environment: Variables;
@@ -26,11 +26,11 @@ const gossip = 'gossip';
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid URL, or the error of the failed connection.
  */
-export async function openSide(text: string, tools: SideTools): Promise<Side> {
+export async function openAdapter(text: string, tools: AdapterTools): Promise<RegistryAdapter> {
   const { logger, environment, connectAgent } = tools;
   // Always follow `mirrorService` too, because mirrors find each other through that service.
   const services = tools.services && [...tools.services, mirrorService];
-  if (text === gossip) return gossipSide(connectAgent, services);
+  if (text === gossip) return gossipAdapter(connectAgent, services);
   const scheme = /^[a-z]+(?=:\/\/|\?|$)/.exec(text)?.[0] ?? '';
   const kind = Object.hasOwn(servers, scheme) ? servers[scheme] : undefined;
   if (kind === undefined) {
@@ -39,7 +39,7 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
   }
   const connect = await kind.prepare(new ServerUrl(text, kind, environment, logger));
   const options = { logger: withoutVerdicts(logger), ...(services !== undefined && { services }) };
-  return serverSide((more) => connect({ ...options, ...more }), services, kind);
+  return serverAdapter((more) => connect({ ...options, ...more }), services, kind);
 }
 
 /** The checks of a copy only repeat those of its original, whose owner logs their status. */

@@ -9,16 +9,16 @@ import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
 import { AgentWriter } from './agent-writer.ts';
 import { pacedReads } from './paced-reads.ts';
 import { retainMissing } from './retain-missing.ts';
-import type { Side } from './side.ts';
+import type { RegistryAdapter } from './registry-adapter.ts';
 
 /** Maximum time that known instances stay listed after the agent restarts, while the agent learns them again. */
 const graceMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
-export async function gossipSide(
+export async function gossipAdapter(
   connect: () => Promise<RpcClient>,
   services: readonly string[] | undefined,
-): Promise<Side> {
+): Promise<RegistryAdapter> {
   const client = await connect();
   const body = services === undefined ? {} : { services };
   const ask = async (): Promise<InstancesResponse | undefined> => {

@@ -3,7 +3,7 @@
 import type { OutputListener } from '../../workers/dispatch.ts';
 import type { DownReason } from './node-view.ts';
 
-export interface ProcessSide {
+export interface ProcessHooks {
   readonly listener: OutputListener;
   /** Called after a pause, once the node has read all input that arrived during the pause. */
   resumed(): void;

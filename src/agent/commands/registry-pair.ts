@@ -1,23 +1,23 @@
-/** Defines and opens the two registries ("sides") that `compare` and `mirror` work on. */
+/** Defines and opens the two registries that `compare` and `mirror` work on. */
 
 import { Option } from 'commander';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Both } from '../../backends/mirror/follow-differences.ts';
-import type { Side } from '../../backends/mirror/side.ts';
+import type { RegistryAdapter } from '../../backends/mirror/registry-adapter.ts';
 import { withoutLogin } from '../../system/secrets/secrets.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFlag, repeated } from './flags.ts';
 import { printable } from './printable.ts';
 
-export interface SideFlags {
+export interface RegistryPairFlags {
   readonly from?: string;
   readonly to?: string;
   readonly service?: readonly string[];
 }
 
-export function sideOptions(): Option[] {
+export function registryPairOptions(): Option[] {
   return [
     new Option(
       '--from <registry>',
@@ -29,7 +29,7 @@ export function sideOptions(): Option[] {
 }
 
 /** @throws FolkmootError `ERR_OPTION` */
-export function requireSides({ from, to }: SideFlags): Both<string> {
+export function requireRegistryPair({ from, to }: RegistryPairFlags): Both<string> {
   if (from === undefined || to === undefined) {
     throw badFlag('Give both: -from=gossip -to=consul://127.0.0.1:8500', '');
   }
@@ -39,29 +39,29 @@ export function requireSides({ from, to }: SideFlags): Both<string> {
 }
 
 /** Opens both registries. If one fails to open, closes the other and rethrows the error. */
-export async function openSides(
+export async function openRegistryPair(
   context: CommandContext,
   names: Both<string>,
   services: readonly string[] | undefined,
-): Promise<Both<Side> & AsyncDisposable> {
-  const open = (name: string): Promise<Side> => openOneSide(context, name, services);
+): Promise<Both<RegistryAdapter> & AsyncDisposable> {
+  const open = (name: string): Promise<RegistryAdapter> => openOneRegistry(context, name, services);
   const [from, to] = await Promise.allSettled([open(names.from), open(names.to)]);
   if (from.status === 'fulfilled' && to.status === 'fulfilled') {
-    const sides = { from: from.value, to: to.value };
-    return { ...sides, [Symbol.asyncDispose]: () => closeAll([from.value, to.value]) };
+    const registries = { from: from.value, to: to.value };
+    return { ...registries, [Symbol.asyncDispose]: () => closeAll([from.value, to.value]) };
   }
-  await closeAll([from, to].flatMap((side) => (side.status === 'fulfilled' ? side.value : [])));
+  await closeAll([from, to].flatMap((one) => (one.status === 'fulfilled' ? one.value : [])));
   throw from.status === 'rejected' ? from.reason : (to as PromiseRejectedResult).reason;
 }
 
-export async function openOneSide(
+export async function openOneRegistry(
   context: CommandContext,
   name: string,
   services: readonly string[] | undefined,
-): Promise<Side> {
+): Promise<RegistryAdapter> {
   // Import on demand, because few subcommands need the registry backends.
-  const { openSide } = await import('../../backends/mirror/open-side.ts');
-  return openSide(name, {
+  const { openAdapter } = await import('../../backends/mirror/open-adapter.ts');
+  return openAdapter(name, {
     environment: context.environment,
     services,
     connectAgent: () => context.connect({ reconnect: true }),
@@ -69,8 +69,8 @@ export async function openOneSide(
   });
 }
 
-async function closeAll(sides: readonly Side[]): Promise<void> {
-  await Promise.all(sides.map((side) => side[Symbol.asyncDispose]()));
+async function closeAll(registries: readonly RegistryAdapter[]): Promise<void> {
+  await Promise.all(registries.map((one) => one[Symbol.asyncDispose]()));
 }
 
 function loggerOf({ err }: CommandContext, name: string): NodeLogger {
