@@ -4,6 +4,8 @@
  * Written from the description of Serf's behaviour, not from Folkmoot's engine, to be compared with it.
  */
 
+import type { Entry } from '../../support/engine/drawn-messages.ts';
+
 export interface ReferenceNode {
   state: 'alive' | 'suspect' | 'failed' | 'left';
   incarnation: number;
@@ -13,13 +15,6 @@ export interface ReferenceNode {
 export interface ReferenceMember {
   status: 'alive' | 'leaving' | 'left' | 'failed';
   time: number;
-}
-
-export interface Entry {
-  readonly name: string;
-  readonly state: 'alive' | 'suspect' | 'failed' | 'left';
-  readonly incarnation: number;
-  readonly ip: string;
 }
 
 /** Only in Folkmoot: a push/pull that knows only of the end of an earlier incarnation cannot make a member leave. */

@@ -2,23 +2,21 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Engine } from '../../../src/core/engine.ts';
-import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { evolve } from '../../../src/model/members/evolve.ts';
 import type { Members } from '../../../src/model/members/evolve.ts';
 import { cases } from '../../support/runner/cases.ts';
 import {
   inputOf,
-  newEngine,
+  receivingHarness,
   said,
   self,
   selfIp,
-  startedAt,
   storiesOf,
   wordsOf,
-} from './one-engine.ts';
-import type { Said } from './one-engine.ts';
+} from '../../support/engine/drawn-messages.ts';
+import type { Said } from '../../support/engine/drawn-messages.ts';
+import type { Harness } from '../../support/engine/harness.ts';
 import { ReferenceSerf } from './reference-serf.ts';
 
 const steps = storiesOf(said, wordsOf);
@@ -98,23 +96,19 @@ function referred({ nodes, members }: ReferenceSerf) {
 }
 
 /** Serf believes a dead message at once. Folkmoot connects to the member first, so the member's port refuses. */
-function refuseConnections(
-  engine: Engine,
-  outputs: readonly Output[],
-  now: number,
-): readonly Output[] {
+function refuseConnections(harness: Harness, outputs: readonly Output[]): readonly Output[] {
   const failure = { reason: 'refused', text: 'nobody listens there' } as const;
   return outputs
     .filter((output) => output.kind === 'exchange')
-    .flatMap(({ exchange }) => engine.step({ kind: 'exchange-failed', exchange, failure }, now));
+    .flatMap(({ exchange }) => harness.input({ kind: 'exchange-failed', exchange, failure }));
 }
 
 /** When time passes, Folkmoot checks the old address of a name that has moved. Serf suspects nobody for that. */
-function ackPings(engine: Engine, outputs: readonly Output[], now: number): void {
+function ackPings(harness: Harness, outputs: readonly Output[]): void {
   for (const output of outputs) {
     if (output.kind !== 'exchange' || output.request.kind !== 'ping') continue;
     const message = { kind: 'ack', sequence: output.request.sequence, payload: null } as const;
-    engine.step({ kind: 'exchange-replied', exchange: output.exchange, message }, now);
+    harness.input({ kind: 'exchange-replied', exchange: output.exchange, message });
   }
 }
 
@@ -128,27 +122,25 @@ it('apart from the safeguards that Folkmoot adds, any messages in any order give
   await fc.assert(
     fc.property(steps, ({ list }) => {
       // No probe begins in the few milliseconds that pass.
-      const engine = newEngine({ probeIntervalMs: 1e9, probeTimeoutMs: 1 });
-      let now = startedAt;
+      const harness = receivingHarness({ probeIntervalMs: 1e9, probeTimeoutMs: 1 });
       const reference = new ReferenceSerf(self, selfIp);
-      engine.step({ kind: 'start' }, startedAt);
       const claims = new Set<string>();
       for (const each of list) {
         for (const claim of claimsOf(each)) claims.add(claim);
-        const outputs = [...engine.step(inputOf(each), now)];
-        if (each.kind === 'dead') outputs.push(...refuseConnections(engine, outputs, now));
+        const outputs = [...harness.input(inputOf(each))];
+        if (each.kind === 'dead') outputs.push(...refuseConnections(harness, outputs));
         if (each.kind === 'leave' && each.name === self) {
           // Serf refutes at once, and Folkmoot after a probe timeout.
-          now += 1;
-          ackPings(engine, engine.step({ kind: 'timer' }, now), now);
+          harness.now += 1;
+          ackPings(harness, harness.input({ kind: 'timer' }));
         }
         refer(reference, each);
         for (const { name, incarnation, ip } of movesIn(outputs, reference)) {
           expect(claims).toContain(`${name} #${incarnation} at ${ip}`);
           reference.alive(name, incarnation, ip, true);
         }
-        expect(seen(engine.members)).toEqual(referred(reference));
-        expect(engine.stats().memberTime).toBe(reference.clock);
+        expect(seen(harness.engine.members)).toEqual(referred(reference));
+        expect(harness.engine.stats().memberTime).toBe(reference.clock);
       }
     }),
     { numRuns: cases(3_000), examples: [[{ list: claimBeforeLeave }]] },
@@ -158,15 +150,16 @@ it('apart from the safeguards that Folkmoot adds, any messages in any order give
 it('the facts that a node reports add up to its member list after every message', async () => {
   await fc.assert(
     fc.property(steps, ({ list }) => {
-      const engine = newEngine();
+      const harness = receivingHarness();
       const folded: Members = new Map();
-      const inputs: Input[] = [{ kind: 'start' }, ...list.map(inputOf)];
-      for (const input of inputs) {
-        for (const output of engine.step(input, startedAt)) {
+      const foldAndCompare = (outputs: readonly Output[]): void => {
+        for (const output of outputs) {
           if (output.kind === 'fact') evolve(folded, output.fact);
         }
-        expect(folded).toEqual(new Map(engine.members));
-      }
+        expect(folded).toEqual(new Map(harness.engine.members));
+      };
+      foldAndCompare(harness.outputs);
+      for (const each of list) foldAndCompare(harness.input(inputOf(each)));
     }),
     { numRuns: cases(500) },
   );

@@ -15,8 +15,8 @@ import {
   said,
   storiesOf,
   wordsOf,
-} from '../cluster/one-engine.ts';
-import type { Claim, Said } from '../cluster/one-engine.ts';
+} from '../../support/engine/drawn-messages.ts';
+import type { Claim, Said } from '../../support/engine/drawn-messages.ts';
 import { Twins } from './twins.ts';
 
 /** What no node may say, and nobody listens to. */

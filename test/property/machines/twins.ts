@@ -6,7 +6,6 @@
 
 import { createActor } from 'xstate';
 import type { ActorRefFrom } from 'xstate';
-import type { Engine } from '../../../src/core/engine.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { ProtocolLimits, ProtocolTiming } from '../../../src/core/options.ts';
 import type { Output } from '../../../src/core/output.ts';
@@ -14,8 +13,9 @@ import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { LifecycleContext, LifecycleEvent } from '../../../src/machines/index.ts';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import { profiles } from '../../../src/node/options/profiles.ts';
-import { names, newEngine, startedAt } from '../cluster/one-engine.ts';
-import type { Claim, Said } from '../cluster/one-engine.ts';
+import { names, receivingHarness, startedAt } from '../../support/engine/drawn-messages.ts';
+import type { Claim, Said } from '../../support/engine/drawn-messages.ts';
+import type { Harness } from '../../support/engine/harness.ts';
 import { hasReturned } from '../cluster/reference-serf.ts';
 
 /** Of one member, as the engine or the machine has it. */
@@ -50,18 +50,16 @@ export type Timeouts = Pick<
 const reapIntervalMs = 2_000;
 
 export class Twins {
-  readonly #engine: Engine;
+  readonly #harness: Harness;
   readonly #timeouts: Timeouts;
   readonly #twins = new Map<string, Twin>();
   readonly #onChange: (from: string, to: string, event: string) => void;
-  #now = startedAt;
 
   /** `onChange` hears of each change of a machine's state. */
   constructor(timeouts: Timeouts, onChange: (from: string, to: string, event: string) => void) {
-    this.#engine = newEngine({ ...timeouts, reapIntervalMs });
+    this.#harness = receivingHarness({ ...timeouts, reapIntervalMs });
     this.#timeouts = timeouts;
     this.#onChange = onChange;
-    this.#engine.step({ kind: 'start' }, this.#now);
     for (const name of names) {
       this.#twins.set(name, {
         actor: createActor(lifecycleMachine).start(),
@@ -77,7 +75,7 @@ export class Twins {
     const heard = claims.flatMap((claim) =>
       this.#eventsOf(claim).map((one) => [...one, claim.kind] as const),
     );
-    const outputs = this.#engine.step(input, this.#now);
+    const outputs = this.#harness.input(input);
     for (const [name, event, source] of heard) {
       // A push/pull that lists a known leave repeats it, and is no new intent.
       const isListed = source === 'push-pull' && event.type === 'leave-intent';
@@ -99,8 +97,8 @@ export class Twins {
 
   /** A claim or an intent that is newer than what the engine knows. */
   newest(kind: Claim['kind'], name: string): Claim {
-    const { incarnation = 0, ip = '10.0.0.7' } = this.#engine.members.get(name) ?? {};
-    const time = this.#engine.clocks.memberTime;
+    const { incarnation = 0, ip = '10.0.0.7' } = this.#harness.member(name) ?? {};
+    const time = this.#harness.engine.clocks.memberTime;
     switch (kind) {
       case 'alive':
         return { kind, name, incarnation: incarnation + 1, ip };
@@ -117,28 +115,28 @@ export class Twins {
   }
 
   forceLeave(name: string, prune: boolean): void {
-    const time = this.#engine.clocks.memberTime;
+    const time = this.#harness.engine.clocks.memberTime;
     const command = { kind: 'force-leave', name, prune } as const;
-    this.#engine.step({ kind: 'command', id: 1, command }, this.#now);
+    this.#harness.command(command);
     this.#tell(name, { type: 'leave-intent', time, prune });
   }
 
   /** Lets time pass. What it does to a member, the engine's clock says. */
   wait(ms: number): void {
-    const until = this.#now + ms;
-    while (this.#engine.deadline <= until) {
-      this.#now = Math.max(this.#now, this.#engine.deadline);
-      for (const output of this.#engine.step({ kind: 'timer' }, this.#now)) this.#hear(output);
-      if ((this.#now - startedAt) % reapIntervalMs === 0) this.#dropOldIntents();
+    const until = this.#harness.now + ms;
+    while (this.#harness.engine.deadline <= until) {
+      this.#harness.now = Math.max(this.#harness.now, this.#harness.engine.deadline);
+      for (const output of this.#harness.input({ kind: 'timer' })) this.#hear(output);
+      if ((this.#harness.now - startedAt) % reapIntervalMs === 0) this.#dropOldIntents();
     }
-    this.#now = until;
+    this.#harness.now = until;
   }
 
   /** Where the engine has each member. */
   get known(): ReadonlyMap<string, Standing> {
     return new Map(
       names.map((name) => {
-        const member = this.#engine.members.get(name);
+        const member = this.#harness.member(name);
         const { nodeState: node = 'unknown', incarnation = 0, statusTime = 0 } = member ?? {};
         const isListed = member !== undefined && member.memberState !== 'none';
         const status = isListed ? member.status : 'none';
@@ -168,7 +166,7 @@ export class Twins {
     const after = twin.actor.getSnapshot();
     if (after.context.node !== 'unknown') twin.lastIncarnation = after.context.incarnation;
     if (!isLive(after.context)) twin.verdict = undefined;
-    if (after.context.intent !== before.context.intent) twin.keptSince = this.#now;
+    if (after.context.intent !== before.context.intent) twin.keptSince = this.#harness.now;
     if (after.value !== before.value) this.#onChange(before.value, after.value, event.type);
   }
 
@@ -245,7 +243,8 @@ export class Twins {
 
   #isReclaimable(name: string): boolean {
     const { deadNodeReclaimMs } = this.#timeouts;
-    const goneForMs = this.#now - (this.#engine.members.get(name)?.nodeStateSince ?? this.#now);
+    const goneForMs =
+      this.#harness.now - (this.#harness.member(name)?.nodeStateSince ?? this.#harness.now);
     return deadNodeReclaimMs > 0 && goneForMs > deadNodeReclaimMs;
   }
 
@@ -269,7 +268,7 @@ export class Twins {
 
   #dropOldIntents(): void {
     for (const [name, { keptSince }] of this.#twins) {
-      if (keptSince < this.#now - this.#timeouts.recentIntentTimeoutMs) {
+      if (keptSince < this.#harness.now - this.#timeouts.recentIntentTimeoutMs) {
         this.#tell(name, { type: 'intent-expired' });
       }
     }

@@ -3,19 +3,19 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, tagsOf } from '../../support/engine/scene-messages.ts';
-import { Scene } from '../../support/engine/scene.ts';
+import { addressOf, aliveWith, tagsOf } from '../../support/engine/messages.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 const timeoutMs = 300;
 
-function sceneWith(delegate: 'alive' | 'merge', acceptOnTimeout: boolean): Scene {
+function harnessWith(delegate: 'alive' | 'merge', acceptOnTimeout: boolean): Harness {
   const asks = { alive: delegate === 'alive', merge: delegate === 'merge' };
-  return new Scene({ consults: { ...asks, timeoutMs, acceptOnTimeout } });
+  return Harness.withPeers({ consults: { ...asks, timeoutMs, acceptOnTimeout } });
 }
 
-function decide(scene: Scene, consult: number, accept: boolean): void {
+function decide(harness: Harness, consult: number, accept: boolean): void {
   const verdict = accept ? { accept } : { accept, reason: 'not wanted' };
-  scene.input({ kind: 'verdict', consult, verdict });
+  harness.input({ kind: 'verdict', consult, verdict });
 }
 
 const usual = addressOf('x');
@@ -29,29 +29,29 @@ const claim = fc.record({
 it('a new member is listed only with an address and tags that the alive delegate has accepted', async () => {
   const claims = fc.array(claim, { minLength: 1, maxLength: 4 });
   const property = fc.property(claims, (story) => {
-    const scene = sceneWith('alive', false);
-    for (const each of story) scene.hear(alive('x', each));
-    expect(scene.member('x')).toBeUndefined();
+    const harness = harnessWith('alive', false);
+    for (const each of story) harness.hear('w', aliveWith('x', each));
+    expect(harness.member('x')).toBeUndefined();
     const first = story[0] as (typeof story)[0];
     const newest = story.reduce((one, next) => (next.incarnation > one.incarnation ? next : one));
     const isSame = first.role === newest.role && first.address === newest.address;
     const asked = isSame ? [first] : [first, newest];
     for (const [index, { role, address }] of asked.entries()) {
-      const { id = 0, consultation } = scene.outputs('consult')[index] ?? {};
+      const { id = 0, consultation } = harness.outputsOf('consult')[index] ?? {};
       const candidate = { name: 'x', ...address, tags: tagsOf(role) };
       expect(consultation).toMatchObject({ kind: 'alive', candidate });
-      decide(scene, id, role !== 'banned');
+      decide(harness, id, role !== 'banned');
     }
-    expect(scene.outputs('consult')).toHaveLength(asked.length);
+    expect(harness.outputsOf('consult')).toHaveLength(asked.length);
     const admitted = (isSame ? [newest] : asked).filter(({ role }) => role !== 'banned');
     // A claim from another address must first win the name.
     const listed = admitted.findLast(({ address }) => address === admitted[0]?.address);
-    const member = scene.member('x');
+    const member = harness.member('x');
     expect([member?.tags.get('role'), member?.incarnation]).toEqual([
       listed?.role,
       listed?.incarnation,
     ]);
-    expect(scene.drops['vetoed'] ?? 0).toBe(asked.filter(({ role }) => role === 'banned').length);
+    expect(harness.drops['vetoed'] ?? 0).toBe(asked.filter(({ role }) => role === 'banned').length);
   });
   await fc.assert(property, { numRuns: cases(1_500) });
 });

@@ -7,8 +7,8 @@ import type { Address } from '../../../src/model/addresses/address.ts';
 import { ownVersions } from '../../../src/model/members/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, crowd } from '../../support/engine/scene-messages.ts';
-import { Scene } from '../../support/engine/scene.ts';
+import { addressOf, aliveWith, crowd } from '../../support/engine/messages.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 const [own, rival] = [addressOf('a'), addressOf('r')];
 
@@ -31,38 +31,39 @@ const ballot = fc.oneof(
   fc.constantFrom(...(Object.keys(ballots) as (keyof typeof ballots)[])),
 );
 
-const votesOf = (scene: Scene) => new Map(scene.sent('query').map((query) => [query.id, query]));
+const votesOf = (harness: Harness) =>
+  new Map(harness.sends('query').map((query) => [query.id, query]));
 
 it('if two processes use one name, a node keeps it only with a majority of the votes, or if nobody votes', async () => {
   const elections = fc.array(fc.array(ballot, { maxLength: 4 }), { minLength: 1, maxLength: 2 });
   const property = fc.property(elections, (story) => {
-    const scene = new Scene().meet(...crowd(4));
-    scene.host('a', 'answers', rival);
+    const harness = Harness.withPeers().meet(...crowd(4));
+    harness.peers.host('a', 'answers', rival);
     for (const votes of story) {
-      scene.clear();
+      harness.clear();
       // Copies of the claim arrive during the check and during the vote.
       for (const afterMs of [0, 100, 100]) {
-        scene.hear(alive('a', { address: rival }));
-        scene.advance(afterMs);
+        harness.hear('w', aliveWith('a', { address: rival }));
+        harness.advance(afterMs);
       }
-      expect(scene.dialled('ping', rival)).toHaveLength(1);
-      const queries = [...votesOf(scene).values()];
+      expect(harness.dialled('ping', rival)).toHaveLength(1);
+      const queries = [...votesOf(harness).values()];
       const question = { name: '_serf_conflict', payload: codec.encodeText('a'), flags: 0 };
       expect(queries).toMatchObject([question]);
       const { time = 0, id = 0 } = queries[0] ?? {};
       for (const [index, vote] of votes.entries()) {
         const [from, payload] = [`m${index + 1}`, ballots[vote]];
-        scene.hear({ kind: 'query-response', time, id, from, flags: 0, payload });
+        harness.hear('w', { kind: 'query-response', time, id, from, flags: 0, payload });
       }
-      scene.advance(5_000);
+      harness.advance(5_000);
       const matching = votes.filter((vote) => vote === 'own').length;
       const stays = votes.length === 0 || 2 * matching > votes.length;
       const count = { matching, responses: votes.length };
-      expect(scene.outputs('name-lost')).toMatchObject(stays ? [] : [count]);
-      expect(scene.notes('name conflict settled')).toMatchObject([
+      expect(harness.outputsOf('name-lost')).toMatchObject(stays ? [] : [count]);
+      expect(harness.notes('name conflict settled')).toMatchObject([
         { level: stays ? 'info' : 'error', fields: { outcome: stays ? 'stay' : 'give up' } },
       ]);
-      expect(scene.member('a')).toMatchObject({ ...own, status: 'alive' });
+      expect(harness.member('a')).toMatchObject({ ...own, status: 'alive' });
     }
   });
   await fc.assert(property, { numRuns: cases(1_000) });

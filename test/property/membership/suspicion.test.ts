@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { alive, crowd } from '../../support/engine/scene-messages.ts';
-import { Scene } from '../../support/engine/scene.ts';
+import { alive, crowd } from '../../support/engine/messages.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 /** The timeouts of the profile `lan` in a cluster of 4 to 10, by the number of accusers. */
 const timeoutsMs = [24_000, 11_381, 4_000];
@@ -18,28 +18,28 @@ const rounds = fc.array(
   { minLength: 1, maxLength: 4 },
 );
 
-function suspect(scene: Scene, accusers: readonly string[]): void {
-  const incarnation = scene.member('x')?.incarnation ?? 0;
-  for (const from of accusers) scene.hear({ kind: 'suspect', node: 'x', incarnation, from });
+function suspect(harness: Harness, accusers: readonly string[]): void {
+  const incarnation = harness.member('x')?.incarnation ?? 0;
+  for (const from of accusers) harness.hear('w', { kind: 'suspect', node: 'x', incarnation, from });
 }
 
-function refute(scene: Scene): void {
-  scene.hear(alive('x', { incarnation: (scene.member('x')?.incarnation ?? 0) + 1 }));
+function refute(harness: Harness): void {
+  harness.hear('w', alive('x', (harness.member('x')?.incarnation ?? 0) + 1));
 }
 
 it('a member that refutes each suspicion in time never fails, and is not accused afterwards', async () => {
   await fc.assert(
     fc.property(rounds, (story) => {
-      const scene = new Scene().meet('x', ...crowd(4));
+      const harness = Harness.withPeers().meet('x', ...crowd(4));
       for (const { accusers, refutedAfterMs, pauseMs } of story) {
-        suspect(scene, accusers);
-        scene.advance(refutedAfterMs);
-        expect(scene.status('x')).toBe('suspect');
-        refute(scene);
-        scene.clear();
-        scene.advance(pauseMs);
-        expect(scene.status('x')).toBe('alive');
-        expect([...scene.sent('suspect'), ...scene.sent('dead')]).toEqual([]);
+        suspect(harness, accusers);
+        harness.advance(refutedAfterMs);
+        expect(harness.status('x')).toBe('suspect');
+        refute(harness);
+        harness.clear();
+        harness.advance(pauseMs);
+        expect(harness.status('x')).toBe('alive');
+        expect([...harness.sends('suspect'), ...harness.sends('dead')]).toEqual([]);
       }
     }),
     { numRuns: cases(400) },
@@ -49,29 +49,31 @@ it('a member that refutes each suspicion in time never fails, and is not accused
 it('a silent member fails after the whole timeout of its latest suspicion, which more accusers shorten', async () => {
   await fc.assert(
     fc.property(rounds, ([last, ...earlier]) => {
-      const scene = new Scene().meet('x', ...crowd(4));
+      const harness = Harness.withPeers().meet('x', ...crowd(4));
       for (const { accusers, refutedAfterMs, pauseMs } of earlier) {
-        suspect(scene, accusers);
-        scene.advance(refutedAfterMs);
-        refute(scene);
-        scene.advance(pauseMs);
+        suspect(harness, accusers);
+        harness.advance(refutedAfterMs);
+        refute(harness);
+        harness.advance(pauseMs);
       }
       // The node's own probes would make it an accuser anyway.
       const accusations = [...(last?.accusers ?? []), 'a'];
       const accusers = [...new Set(accusations)].slice(0, 3);
-      const [suspectedAt, timeoutMs] = [scene.now, timeoutsMs[accusers.length - 1] ?? 0];
-      scene.host('x', 'silent');
-      suspect(scene, accusations);
-      scene.advance(timeoutMs - 1);
-      expect(scene.status('x')).toBe('suspect');
+      const [suspectedAt, timeoutMs] = [harness.now, timeoutsMs[accusers.length - 1] ?? 0];
+      harness.peers.host('x', 'silent');
+      suspect(harness, accusations);
+      harness.advance(timeoutMs - 1);
+      expect(harness.status('x')).toBe('suspect');
       // The node may need one probe interval to verify the failure.
-      scene.advance(1 + scene.options.probeIntervalMs);
-      const lastedMs = Number(scene.member('x')?.goneSince) - suspectedAt;
+      harness.advance(1 + harness.options.probeIntervalMs);
+      const lastedMs = Number(harness.member('x')?.goneSince) - suspectedAt;
       const cause = { kind: 'suspicion-timeout', accusers, suspectedAt, timeoutMs: lastedMs };
-      expect(scene.facts('node-failed')).toMatchObject([{ name: 'x', from: 'a', cause }]);
-      scene.advance(1_000);
-      expect(scene.sent('dead')[0]).toMatchObject({ node: 'x', from: 'a' });
-      expect(scene.engine.stats().measures.suspicionsUnconfirmed).toBe(accusers.length < 3 ? 1 : 0);
+      expect(harness.facts('node-failed')).toMatchObject([{ name: 'x', from: 'a', cause }]);
+      harness.advance(1_000);
+      expect(harness.sends('dead')[0]).toMatchObject({ node: 'x', from: 'a' });
+      expect(harness.engine.stats().measures.suspicionsUnconfirmed).toBe(
+        accusers.length < 3 ? 1 : 0,
+      );
     }),
     { numRuns: cases(400) },
   );
@@ -80,13 +82,13 @@ it('a silent member fails after the whole timeout of its latest suspicion, which
 it('a node that is cut off tells nobody that the other members have failed', async () => {
   await fc.assert(
     fc.property(fc.integer({ min: 3, max: 6 }), fc.nat(), (size, seed) => {
-      const scene = new Scene({}, seed).meet(...crowd(size));
-      for (const name of crowd(size)) scene.host(name, 'silent');
-      scene.advance(60_000, () => scene.engine.stats().isCutOff === true);
-      scene.advance(120_000, () => scene.engine.stats().failed > 0);
-      scene.advance(1_000);
-      expect(scene.engine.stats().failed).toBeGreaterThan(0);
-      expect(scene.sent('dead')).toEqual([]);
+      const harness = Harness.withPeers({}, seed).meet(...crowd(size));
+      for (const name of crowd(size)) harness.peers.host(name, 'silent');
+      harness.advance(60_000, () => harness.engine.stats().isCutOff === true);
+      harness.advance(120_000, () => harness.engine.stats().failed > 0);
+      harness.advance(1_000);
+      expect(harness.engine.stats().failed).toBeGreaterThan(0);
+      expect(harness.sends('dead')).toEqual([]);
     }),
     { numRuns: cases(50) },
   );

@@ -7,14 +7,14 @@ import type { Command } from '../../../src/core/input.ts';
 import type { QueryFilter } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { alive, tagsOf } from '../../support/engine/scene-messages.ts';
-import { Scene } from '../../support/engine/scene.ts';
+import { aliveWith, tagsOf } from '../../support/engine/messages.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 type Asking = Extract<Command, { kind: 'query' }>;
 
-function ask(scene: Scene, changes: Partial<Asking> = {}) {
+function ask(harness: Harness, changes: Partial<Asking> = {}) {
   const request = { name: 'load', payload: new Uint8Array(0), filters: [], relayFactor: 0 };
-  return scene.command({
+  return harness.command({
     kind: 'query',
     ...request,
     requestAck: false,
@@ -47,18 +47,20 @@ const queries = fc.record({
 it('a query ends when all have answered, on request or at its timeout, and tells who has answered', async () => {
   const property = fc.property(queries, ({ selection, kind, timeoutMs, isEnded, replies }) => {
     const [filters, expected] = selection;
-    const scene = new Scene({ tags: tagsOf('web') }).meet('b', 'c', 'x');
-    scene.hear(alive('c', { incarnation: 2, role: 'web' }));
-    scene.make('x', 'failed');
+    const harness = Harness.withPeers({ tags: tagsOf('web') }).meet('b', 'c', 'x');
+    harness.hear('w', aliveWith('c', { incarnation: 2, role: 'web' }));
+    harness.make('x', 'failed');
     const [name, requestAck] = [kind === 'ping' ? '_serf_ping' : 'load', kind !== 'plain'];
-    const call = ask(scene, { name, filters, requestAck, timeoutMs });
-    const [askedAt, lastsMs] = [scene.now, timeoutMs ?? 3_200];
-    scene.advance(200);
-    const sent = scene.sent('query')[0];
+    const call = ask(harness, { name, filters, requestAck, timeoutMs });
+    const [askedAt, lastsMs] = [harness.now, timeoutMs ?? 3_200];
+    harness.advance(200);
+    const sent = harness.sends('query')[0];
     const encoded = filters.length > 0 ? filters.map((each) => codec.encodeFilter(each)) : null;
     expect(sent).toMatchObject({ filters: encoded, flags: Number(requestAck), sourceNode: 'a' });
     expect(sent?.timeoutNs).toBe(lastsMs * 1e6);
-    expect(scene.outputs('query')).toHaveLength(Number(kind !== 'ping' && expected.includes('a')));
+    expect(harness.outputsOf('query')).toHaveLength(
+      Number(kind !== 'ping' && expected.includes('a')),
+    );
 
     const [acks, responses, progress]: [string[], string[], unknown[]] = [[], [], []];
     const counts = { queryDuplicateAcks: 0, queryDuplicateResponses: 0 };
@@ -66,7 +68,7 @@ it('a query ends when all have answered, on request or at its timeout, and tells
     let isAnswered = false;
     for (const { from, isAck, flaw } of replies) {
       const payload = isAck ? undefined : codec.encodeText(from);
-      scene.hear({
+      harness.hear('w', {
         kind: 'query-response',
         time: flaw === 'time' ? 2n ** 60n : Number(sent?.time),
         id: Number(sent?.id) + Number(flaw === 'id'),
@@ -90,18 +92,18 @@ it('a query ends when all have answered, on request or at its timeout, and tells
       );
       expect(call.result !== undefined).toBe(isAnswered);
     }
-    if (isEnded) scene.command({ kind: 'end-query', command: call.id });
-    scene.advance(lastsMs);
+    if (isEnded) harness.command({ kind: 'end-query', command: call.id });
+    harness.advance(lastsMs);
 
     const end = isAnswered ? 'answered' : isEnded ? 'ended' : 'timeout';
     const duplicates = counts.queryDuplicateAcks + counts.queryDuplicateResponses;
     const summary = { expected, acks, responses, duplicates, end };
     expect(call.result).toEqual({ ok: true, value: { kind: 'query', summary } });
     expect(call.at).toBe(askedAt + (end === 'timeout' ? lastsMs : 200));
-    expect(scene.outputs('query-progress')).toMatchObject(progress);
-    expect(scene.drops).toEqual(drops);
+    expect(harness.outputsOf('query-progress')).toMatchObject(progress);
+    expect(harness.drops).toEqual(drops);
     const totals = { queryAcks: acks.length, queryResponses: responses.length, ...counts };
-    expect(scene.engine.stats().measures).toMatchObject(totals);
+    expect(harness.engine.stats().measures).toMatchObject(totals);
   });
   await fc.assert(property, { numRuns: cases(1_500) });
 });

@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, crowd, entryOf, stateOf } from '../../support/engine/scene-messages.ts';
-import { Scene } from '../../support/engine/scene.ts';
+import { addressOf, alive, crowd, entryOf, stateOf } from '../../support/engine/messages.ts';
+import { Harness } from '../../support/engine/harness.ts';
 
 const payload = Uint8Array.of(1);
 
@@ -17,22 +17,22 @@ it('events from before the first join are sent in order, with Lamport times that
     isJoined: fc.boolean(),
   });
   const property = fc.property(starts, ({ count, eventTime, aloneMs, isSeeking, isJoined }) => {
-    const scene = new Scene();
+    const harness = Harness.withPeers();
     const names = crowd(count);
     for (const name of names)
-      scene.command({ kind: 'user-event', name, payload, coalesce: false, isSeeking });
-    scene.advance(aloneMs);
+      harness.command({ kind: 'user-event', name, payload, coalesce: false, isSeeking });
+    harness.advance(aloneMs);
     const state = stateOf([entryOf(alive('b'))], { eventTime, join: true });
-    scene.host('b', 'answers');
-    scene.reply = () => state;
-    if (isJoined) scene.merge(state);
-    else scene.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
-    scene.advance(20_000);
-    const sent = new Map(scene.sent('user-event').map(({ time, name }) => [Number(time), name]));
+    harness.peers.host('b', 'answers');
+    harness.peers.reply = () => state;
+    if (isJoined) harness.merge(state);
+    else harness.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
+    harness.advance(20_000);
+    const sent = new Map(harness.sends('user-event').map(({ time, name }) => [Number(time), name]));
     const times = [...sent.keys()].toSorted((one, other) => one - other);
     expect(times.map((time) => sent.get(time))).toEqual(names);
     expect(times[0]).toBeGreaterThanOrEqual(eventTime);
-    expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(names);
+    expect(harness.outputsOf('user-event').map(({ event }) => event.name)).toEqual(names);
   });
   await fc.assert(property, { numRuns: cases(300) });
 });

@@ -5,12 +5,12 @@ import { expect, it } from 'vitest';
 import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { addressOf, alive, crowd, queryOf, tagsOf } from '../../support/engine/scene-messages.ts';
-import { Scene, outcomeOf } from '../../support/engine/scene.ts';
+import { addressOf, alive, crowd, queryOf, tagsOf } from '../../support/engine/messages.ts';
+import { Harness, outcomeOf } from '../../support/engine/harness.ts';
 
 const answer = codec.encodeText('0.5');
-const respond = (scene: Scene, query: number): string | undefined =>
-  outcomeOf(scene.command({ kind: 'respond', query, payload: answer }));
+const respond = (harness: Harness, query: number): string | undefined =>
+  outcomeOf(harness.command({ kind: 'respond', query, payload: answer }));
 const roleFilter = (expression: string): Uint8Array =>
   codec.encodeFilter({ kind: 'tag', tag: 'role', expression });
 
@@ -29,30 +29,33 @@ const arrivals = fc.array(
 it('a node delivers, acks and forwards a recent query once, and ignores those from before its restart', async () => {
   const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (story, queryTime) => {
     const startClocks = { memberTime: 1, eventTime: 1, queryTime };
-    const scene = new Scene({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
+    const harness = Harness.withPeers({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
     const seen = new Set<string>();
     let [clock, unknown]: [number, number] = [queryTime, 0];
     for (const { role, ...query } of story) {
       const { time, id, flags, name } = query;
-      scene.clear();
-      const at = scene.now;
-      scene.hear(queryOf({ ...query, filters: role === undefined ? null : [roleFilter(role)] }));
-      scene.advance(1_500);
+      harness.clear();
+      const at = harness.now;
+      harness.hear(
+        'w',
+        queryOf({ ...query, filters: role === undefined ? null : [roleFilter(role)] }),
+      );
+      harness.advance(1_500);
       clock = Math.max(clock, time + 1);
       const isNew = !seen.has(`${time} ${id}`) && time >= Math.max(queryTime, clock - querySlots);
       seen.add(`${time} ${id}`);
       const isSelected = isNew && role !== 'db';
       const delivered = { query: { time, name, from: 'w', deadlineAt: at + 1_000 } };
-      expect(scene.outputs('query')).toMatchObject(
+      expect(harness.outputsOf('query')).toMatchObject(
         isSelected && name === 'load' ? [delivered] : [],
       );
       const ack = { to: addressOf('w'), time, id, from: 'a', flags: queryFlags.ack };
       const isAcked = isSelected && flags === queryFlags.ack;
-      expect(scene.sent('query-response')).toMatchObject(isAcked ? [ack] : []);
-      expect(scene.sent('query').length > 0).toBe(isNew && flags !== queryFlags.noBroadcast);
+      expect(harness.sends('query-response')).toMatchObject(isAcked ? [ack] : []);
+      expect(harness.sends('query').length > 0).toBe(isNew && flags !== queryFlags.noBroadcast);
       unknown += Number(isSelected && name === '_serf_unknown');
     }
-    expect(scene.drops).toEqual(unknown > 0 ? { 'unknown-type': unknown } : {});
+    expect(harness.drops).toEqual(unknown > 0 ? { 'unknown-type': unknown } : {});
   });
   await fc.assert(property, { numRuns: cases(1_000) });
 });
@@ -71,28 +74,28 @@ const steps = fc.array(
 
 it('a query can be answered once, until its deadline', async () => {
   const property = fc.property(steps, (story) => {
-    const scene = new Scene();
+    const harness = Harness.withPeers();
     const open: { time: number; until: number; hasAddress: boolean }[] = [];
     for (const step of story) {
-      if ('waitsMs' in step) scene.advance(step.waitsMs);
+      if ('waitsMs' in step) harness.advance(step.waitsMs);
       if ('lastsMs' in step) {
         const { lastsMs, hasAddress } = step;
         const time = open.length + 1;
-        open.push({ time, until: scene.now + lastsMs, hasAddress });
+        open.push({ time, until: harness.now + lastsMs, hasAddress });
         const address = hasAddress ? {} : { address: new Uint8Array(0) };
-        scene.hear(queryOf({ time, timeoutNs: lastsMs * 1e6, ...address }));
+        harness.hear('w', queryOf({ time, timeoutNs: lastsMs * 1e6, ...address }));
       }
       if (!('responds' in step)) continue;
       const index = open.length - 1 - step.responds;
-      const [query, before] = [open[index], scene.sent('query-response').length];
-      const drops = scene.drops['bad-address'] ?? 0;
-      const outcome = respond(scene, scene.outputs('query')[index]?.query.id ?? -1);
-      const isOpen = query !== undefined && scene.now <= query.until;
+      const [query, before] = [open[index], harness.sends('query-response').length];
+      const drops = harness.drops['bad-address'] ?? 0;
+      const outcome = respond(harness, harness.outputsOf('query')[index]?.query.id ?? -1);
+      const isOpen = query !== undefined && harness.now <= query.until;
       const isSent = isOpen && query.hasAddress;
       expect(outcome).toBe(isSent ? 'ok' : 'ERR_QUERY_CLOSED');
-      expect(scene.drops['bad-address'] ?? 0).toBe(drops + Number(isOpen && !isSent));
+      expect(harness.drops['bad-address'] ?? 0).toBe(drops + Number(isOpen && !isSent));
       const response = { to: addressOf('w'), time: query?.time, flags: 0, payload: answer };
-      expect(scene.sent('query-response').slice(before)).toMatchObject(isSent ? [response] : []);
+      expect(harness.sends('query-response').slice(before)).toMatchObject(isSent ? [response] : []);
       if (isSent) query.until = 0;
     }
   });
@@ -108,25 +111,25 @@ const relayings = fc.record({
 
 it('relayFactor sends copies of an answer through that many live members, if the cluster has enough', async () => {
   const property = fc.property(relayings, ({ relayFactor, others, isRoomy, seed }) => {
-    const scene = new Scene(isRoomy ? {} : { queryResponseBytesMax: 60 }, seed);
+    const harness = Harness.withPeers(isRoomy ? {} : { queryResponseBytesMax: 60 }, seed);
     const names = crowd(others.length);
     for (const [index, standing] of others.entries()) {
       const name = names[index] as string;
       if (standing === 'old')
-        scene.hear({ ...alive(name), versions: Uint8Array.of(1, 4, 2, 2, 5, 5) });
-      else scene.meet(name).make(name, standing);
+        harness.hear('w', { ...alive(name), versions: Uint8Array.of(1, 4, 2, 2, 5, 5) });
+      else harness.meet(name).make(name, standing);
     }
-    scene.hear(queryOf({ relayFactor }));
-    expect(respond(scene, scene.outputs('query')[0]?.query.id ?? 0)).toBe('ok');
+    harness.hear('w', queryOf({ relayFactor }));
+    expect(respond(harness, harness.outputsOf('query')[0]?.query.id ?? 0)).toBe('ok');
     const able = names
       .filter((_, index) => others[index] === 'alive')
       .map((name) => addressOf(name).ip);
     const isWanted = relayFactor > 0 && others.length >= relayFactor;
-    const relays = new Set(scene.sent('relay').map(({ to }) => to.ip));
+    const relays = new Set(harness.sends('relay').map(({ to }) => to.ip));
     expect(relays.size).toBe(isWanted && isRoomy ? Math.min(relayFactor, able.length) : 0);
     expect(able).toEqual(expect.arrayContaining([...relays]));
-    expect(scene.drops).toEqual(isWanted && !isRoomy ? { 'too-large': 1 } : {});
-    for (const { message, destinationName } of scene.sent('relay')) {
+    expect(harness.drops).toEqual(isWanted && !isRoomy ? { 'too-large': 1 } : {});
+    for (const { message, destinationName } of harness.sends('relay')) {
       expect(destinationName).toBe('w');
       expect(codec.decodeSerf(message)).toMatchObject({ value: { from: 'a', payload: answer } });
     }

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
-import { alive } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 
 type Claim = 'alive' | 'suspect' | 'dead';
 

@@ -2,7 +2,8 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Harness, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 

@@ -5,7 +5,8 @@ import { expect, it } from 'vitest';
 import { lamportJumpMax } from '../../../src/model/members/lamport.ts';
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf } from '../../support/engine/messages.ts';
 import { heard } from '../../support/engine/query-messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 
@@ -58,7 +59,7 @@ function hear(
     const userState = codec.encodeSerf(stateAt(clock, time + 1));
     const message = { kind: 'push-pull', join: false, nodes: [], userState } as const;
     node.input({ kind: 'stream-request', stream: 0, from: addressOf('w'), message });
-  } else node.hearSerf('w', messageAt(clock, time));
+  } else node.hear('w', messageAt(clock, time));
 }
 
 /** A node that has never merged a state would renumber its events at the first one. */
@@ -94,9 +95,7 @@ function messageAt(clock: Clock, time: number): SerfMessage {
 
 function send(node: Harness): number {
   const payload = new Uint8Array(0);
-  const result = node.result(
-    node.command({ kind: 'user-event', name: 'own', payload, coalesce: false }),
-  );
+  const { result } = node.command({ kind: 'user-event', name: 'own', payload, coalesce: false });
   if (result?.ok !== true || result.value.kind !== 'user-event') throw new Error('was not sent');
   return result.value.time;
 }

@@ -4,7 +4,8 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { getInitialSnapshot, transition } from 'xstate';
 import { memberMachine } from '../../../src/machines/index.ts';
-import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf, alive } from '../../support/engine/messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { merge } from './merging.ts';
 
@@ -38,7 +39,7 @@ const standing = { 'join-intent': 'alive', 'leave-intent': 'leaving' } as const;
 function hear(node: Harness, { kind, time }: Intent): Effect {
   const queued = node.engine.stats().intentQueue;
   const about = { node: 'x', time };
-  const outputs = node.hearSerf(
+  const outputs = node.hear(
     'w',
     kind === 'join-intent' ? { kind, ...about } : { kind, ...about, prune: false },
   );

@@ -4,7 +4,8 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf } from '../../support/engine/messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import { merge } from './merging.ts';
@@ -92,7 +93,7 @@ it('gossip and push/pull together deliver each recent event exactly once', async
             payload: bytes,
             coalesce: false,
           } as const;
-          cluster.take(step.node, at.hearSerf('w', heard));
+          cluster.take(step.node, at.hear('w', heard));
         } else {
           const payload = codec.encodeText(`from ${names[step.node]}`);
           const command = {

@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 
 /** What a member goes through. One that is gone comes back instead, unless it is declared left. */
 const happenings = ['changes tags', 'is suspected', 'fails', 'is declared left', 'leaves'] as const;

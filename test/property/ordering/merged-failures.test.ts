@@ -2,7 +2,8 @@
 
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Harness, addressOf } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf } from '../../support/engine/messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { lives } from './lives.ts';
 import type { Lives } from './lives.ts';

@@ -2,7 +2,7 @@
 
 import type { Output } from '../../../src/core/output.ts';
 import type { PushPull } from '../../../src/model/messages/message.ts';
-import { addressOf } from '../../support/engine/harness.ts';
+import { addressOf } from '../../support/engine/messages.ts';
 import type { Harness } from '../../support/engine/harness.ts';
 
 const from = addressOf('z');

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
 import type { Member } from '../../../src/model/members/member.ts';
-import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf, alive } from '../../support/engine/messages.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 import type { Pair } from './claims.ts';
@@ -77,7 +78,7 @@ const accusation: fc.Arbitrary<Accusation> = fc.oneof(
 const refutationDelayMs = 500;
 
 function accuse(node: Harness, said: Accusation): void {
-  if (said.kind === 'leave-intent') node.hearSerf('w', { ...said, node: 'x', prune: false });
+  if (said.kind === 'leave-intent') node.hear('w', { ...said, node: 'x', prune: false });
   else node.hearAndVerify('w', { ...said, node: 'x' });
 }
 

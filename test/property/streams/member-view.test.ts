@@ -45,7 +45,7 @@ it('each change of a member is one event on member$ or suspicion$, with its time
       const { name, at, before, after } = change;
       view.apply(change.facts);
       const [from, to] = [before?.status ?? 'none', after?.status ?? 'none'];
-      const cause = { kind: change.facts[0]?.cause.kind, via: '10.119.0.0:7946' };
+      const cause = { kind: change.facts[0]?.cause.kind, via: '127.0.0.23:7946' };
       expect(events.splice(0)).toMatchObject(
         eventsOf(change).map((event) => ({ ...event, at, cause })),
       );

@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import type { Fact } from '../../../src/model/members/fact.ts';
 import type { Member } from '../../../src/model/members/member.ts';
-import { addressOf, alive, crowd } from './scene-messages.ts';
-import { Scene } from './scene.ts';
+import { addressOf, aliveWith, crowd } from './messages.ts';
+import { Harness } from './harness.ts';
 
 const action = fc.record({
   name: fc.constantFrom('x', 'x', 'y'),
@@ -42,26 +42,26 @@ export function isPresent(member: Member | undefined): member is Present {
 }
 
 export function changesOf(story: readonly Action[]): Change[] {
-  const scene = new Scene({ deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
+  const harness = Harness.withPeers({ deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
   // In a smaller cluster, a suspicion takes no confirmations.
-  scene.meet(...crowd(3));
+  harness.meet(...crowd(3));
   return story.map(({ name, does, role, port }, index) => {
-    const listed = (): Member | undefined => scene.status(name) && scene.member(name);
-    scene.advance(2);
-    scene.clear();
+    const listed = (): Member | undefined => harness.status(name) && harness.member(name);
+    harness.advance(2);
+    harness.clear();
     const before = listed();
     const incarnation = index + 1;
     if (does === 'runs') {
       const address = isPresent(before) ? before : { ...addressOf(name), port };
-      scene.hear(alive(name, { incarnation, role, address }));
+      harness.hear('w', aliveWith(name, { incarnation, role, address }));
     } else if (does === 'is suspected')
-      scene.hear({ kind: 'suspect', node: name, incarnation, from: `m${index}` });
-    else if (does === 'dies') scene.kill(name, incarnation);
+      harness.hear('w', { kind: 'suspect', node: name, incarnation, from: `m${index}` });
+    else if (does === 'dies') harness.kill(name, incarnation);
     else if (before !== undefined) {
       const prune = does === 'is pruned' && before.status === 'left';
-      scene.hear({ kind: 'leave-intent', node: name, time: incarnation, prune });
+      harness.hear('w', { kind: 'leave-intent', node: name, time: incarnation, prune });
     }
-    const facts = scene.outputs('fact').map(({ fact }) => fact);
-    return { name, at: scene.now, facts, before, after: listed() };
+    const facts = harness.outputsOf('fact').map(({ fact }) => fact);
+    return { name, at: harness.now, facts, before, after: listed() };
   });
 }

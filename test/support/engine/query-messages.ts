@@ -8,8 +8,8 @@ const bytes = (text: string): Uint8Array => codec.encodeText(text);
 
 /** The first query that the engine gossips. */
 export function asked(node: Harness): Query {
-  node.advance(1000, () => node.sentSerf('query').length > 0);
-  const query = node.sentSerf('query')[0];
+  node.advance(1000, () => node.sentOf('query').length > 0);
+  const query = node.sentOf('query')[0];
   if (query === undefined) throw new Error('no query was sent');
   return query;
 }

@@ -11,13 +11,13 @@ const epoch = 1;
 const changes = {
   join(node: Harness): void {
     node.hear('n', capable('newcomer', epoch));
-    node.hearSerf('n', { kind: 'join-intent', time: 5, node: 'newcomer' });
+    node.hear('n', { kind: 'join-intent', time: 5, node: 'newcomer' });
   },
   services(node: Harness): void {
     const entries = [
       { id: 'web', version: 1, time: 1, body: encodeServiceRecord(recordOf('web')) },
     ];
-    node.hearSerf('n', {
+    node.hear('n', {
       kind: 'catalogue-deltas',
       deltas: [{ owner: 'n1', epoch, from: 0, to: 1, entries }],
     });
@@ -49,7 +49,7 @@ export function changeBytes(change: keyof typeof changes, members: number): numb
   changes[change](node);
   node.advance(10_000);
   const digests = node
-    .sentSerf('catalogue-digest')
+    .sentOf('catalogue-digest')
     .map((digest) => codec.encode({ kind: 'user', payload: codec.encodeSerf(digest) }));
   return (
     Buffer.concat(node.sent.map(({ message }) => codec.encode(message))).length -

@@ -1,19 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf, alive } from '../../support/engine/messages.ts';
 
 describe('leaving', () => {
   it('gossips the intent, then its own dead message, and then waits a while', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    const id = node.command({ kind: 'leave' });
+    const call = node.command({ kind: 'leave' });
     expect(node.engine.localState).toBe('leaving');
     expect(node.member('a')?.status).toBe('leaving');
-    node.advance(20_000, () => node.result(id) !== undefined);
-    expect(node.result(id)).toEqual({ ok: true, value: { kind: 'leave', complete: true } });
+    node.advance(20_000, () => call.result !== undefined);
+    expect(call.result).toEqual({ ok: true, value: { kind: 'leave', complete: true } });
     expect(node.engine.localState).toBe('left');
     expect(node.member('a')).toMatchObject({ status: 'left', nodeState: 'left' });
-    expect(node.sentSerf('leave-intent')[0]).toMatchObject({ node: 'a', time: 1, prune: false });
+    expect(node.sentOf('leave-intent')[0]).toMatchObject({ node: 'a', time: 1, prune: false });
     expect(node.sentOf('dead')[0]).toMatchObject({ node: 'a', from: 'a', incarnation: 1 });
   });
 
@@ -36,28 +37,28 @@ describe('leaving', () => {
 
   it('alone takes no time', () => {
     const node = new Harness();
-    const id = node.command({ kind: 'leave' });
+    const call = node.command({ kind: 'leave' });
     node.advance(0);
-    expect(node.result(id)?.ok).toBe(true);
+    expect(call.result?.ok).toBe(true);
   });
 
   it('stops waiting when the last other member is gone as well', () => {
     const node = new Harness({ gossipNodes: 0, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'));
-    const id = node.command({ kind: 'leave' });
+    const call = node.command({ kind: 'leave' });
     node.advance(100);
     node.hear('b', { kind: 'dead', node: 'b', incarnation: 1, from: 'b' });
     node.advance(1);
-    expect(node.result(id)).toEqual({ ok: true, value: { kind: 'leave', complete: true } });
+    expect(call.result).toEqual({ ok: true, value: { kind: 'leave', complete: true } });
   });
 
   it('twice is one leave, and leaving again afterwards resolves at once', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    const ids = [node.command({ kind: 'leave' }), node.command({ kind: 'leave' })];
+    const calls = [node.command({ kind: 'leave' }), node.command({ kind: 'leave' })];
     node.advance(20_000);
-    expect(ids.map((id) => node.result(id)?.ok)).toEqual([true, true]);
-    expect(node.result(node.command({ kind: 'leave' }))?.ok).toBe(true);
+    expect(calls.map((call) => call.result?.ok)).toEqual([true, true]);
+    expect(node.command({ kind: 'leave' }).result?.ok).toBe(true);
   });
 
   it('still answers pings, refutes nothing, and refuses other commands', () => {
@@ -66,8 +67,8 @@ describe('leaving', () => {
     node.command({ kind: 'leave' });
     node.hear('b', { kind: 'suspect', node: 'a', incarnation: 5, from: 'b' }, alive('a', 9));
     expect(node.member('a')?.incarnation).toBe(1);
-    const id = node.command({ kind: 'set-tags', tags: new Map() });
-    const result = node.result(id);
+    const call = node.command({ kind: 'set-tags', tags: new Map() });
+    const { result } = call;
     expect(result?.ok === false && result.error.code).toBe('ERR_STATE');
   });
 });
@@ -77,27 +78,27 @@ describe('a forced leave', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
     node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
-    const id = node.command({ kind: 'force-leave', name: 'b', prune: false });
+    const call = node.command({ kind: 'force-leave', name: 'b', prune: false });
     expect(node.member('b')?.status).toBe('left');
     node.advance(5000);
-    expect(node.result(id)).toEqual({ ok: true, value: { kind: 'force-leave', known: true } });
-    expect(node.sentSerf('leave-intent')[0]).toMatchObject({ node: 'b', prune: false });
+    expect(call.result).toEqual({ ok: true, value: { kind: 'force-leave', known: true } });
+    expect(node.sentOf('leave-intent')[0]).toMatchObject({ node: 'b', prune: false });
   });
 
   // Go: TestSerfRemoveFailedNode_ourself
   it('of an unknown name succeeds at once when nobody else is there, and says that it is unknown', () => {
     const node = new Harness();
-    const id = node.command({ kind: 'force-leave', name: 'nobody', prune: true });
-    expect(node.result(id)).toEqual({ ok: true, value: { kind: 'force-leave', known: false } });
+    const call = node.command({ kind: 'force-leave', name: 'nobody', prune: true });
+    expect(call.result).toEqual({ ok: true, value: { kind: 'force-leave', known: false } });
   });
 
   it('that could not be gossiped often enough reports that, and stays in effect', () => {
     const node = new Harness({ gossipNodes: 0, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
     node.hearAndVerify('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
-    const id = node.command({ kind: 'force-leave', name: 'b', prune: false });
+    const call = node.command({ kind: 'force-leave', name: 'b', prune: false });
     node.advance(5001);
-    const result = node.result(id);
+    const { result } = call;
     expect(result?.ok === false && result.error.code).toBe('ERR_TIMEOUT');
     expect(node.member('b')?.status).toBe('left');
   });
@@ -108,11 +109,11 @@ describe('setting tags', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
     node.hear('b', alive('b'));
     const tags = new Map([['role', 'db']]);
-    const id = node.command({ kind: 'set-tags', tags });
+    const call = node.command({ kind: 'set-tags', tags });
     expect(node.member('a')?.tags).toEqual(tags);
     expect(node.facts('member-updated')[0]?.previousTags.get('role')).toBe('web');
     node.advance(5000);
-    expect(node.result(id)?.ok).toBe(true);
+    expect(call.result?.ok).toBe(true);
     expect(node.sentOf('alive').findLast((message) => message.node === 'a')).toMatchObject({
       incarnation: 2,
       meta: codec.encodeTags(tags),
@@ -124,8 +125,8 @@ describe('setting tags', () => {
   // instead of a panic.
   it('too large for the wire changes nothing', () => {
     const node = new Harness();
-    const id = node.command({ kind: 'set-tags', tags: new Map([['x', 'y'.repeat(600)]]) });
-    const result = node.result(id);
+    const call = node.command({ kind: 'set-tags', tags: new Map([['x', 'y'.repeat(600)]]) });
+    const { result } = call;
     expect(result?.ok === false && result.error).toMatchObject({
       code: 'ERR_TAGS_SIZE',
       details: { bytesMax: 512 },
@@ -143,7 +144,7 @@ describe('a name conflict about this node', () => {
     // The rival answers the check of its address, so the conflict is real.
     node.endStreamPing('ack');
     node.advance(1000);
-    const [query] = node.sentSerf('query');
+    const [query] = node.sentOf('query');
     if (query === undefined) throw new Error('no vote was called');
     expect(codec.decodeText(query.payload)).toBe('a');
     for (let voter = 0; voter < mine + theirs; voter += 1) {
@@ -164,8 +165,8 @@ describe('a name conflict about this node', () => {
       const payload = codec.encodeSerf({ kind: 'conflict-response', member });
       const { time, id } = query;
       const response = { kind: 'query-response', time, id, flags: 0, payload } as const;
-      node.hearSerf('b', { ...response, from: `voter-${voter}` });
-      node.hearSerf('b', { ...response, from: `voter-${voter}` });
+      node.hear('b', { ...response, from: `voter-${voter}` });
+      node.hear('b', { ...response, from: `voter-${voter}` });
     }
     node.advance(60_000);
     return node;
@@ -187,7 +188,7 @@ describe('a name conflict about this node', () => {
     // The rival answers the check of its address, so the conflict is real.
     node.endStreamPing('ack');
     node.advance(1_000);
-    expect(new Set(node.sentSerf('query').map(({ id }) => id)).size).toBe(2);
+    expect(new Set(node.sentOf('query').map(({ id }) => id)).size).toBe(2);
   });
 
   it('stays with the holder when nobody votes', () => {
@@ -209,9 +210,9 @@ describe('a name conflict about this node', () => {
       timeoutNs: 1_000_000_000,
       name: '_serf_conflict',
     } as const;
-    node.hearSerf('b', { ...base, id: 5, payload: codec.encodeText('b') });
-    node.hearSerf('b', { ...base, id: 6, payload: codec.encodeText('a') });
-    const answers = node.sentSerf('query-response');
+    node.hear('b', { ...base, id: 5, payload: codec.encodeText('b') });
+    node.hear('b', { ...base, id: 6, payload: codec.encodeText('a') });
+    const answers = node.sentOf('query-response');
     expect(answers).toHaveLength(1);
     expect(answers[0]).toMatchObject({ id: 5, from: 'a' });
     const decoded = codec.decodeSerf(answers[0]?.payload ?? new Uint8Array(0));

@@ -8,7 +8,8 @@ import { delegateCallBytesMax } from '../../../src/core/membership/delegate-call
 import { windowBytesMax } from '../../../src/core/messaging/lamport-window.ts';
 import type { PushPull } from '../../../src/model/messages/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive, Harness } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 import { asked, heard, reply } from '../../support/engine/query-messages.ts';
 
 const event = (time: number, payload: Uint8Array) =>
@@ -35,8 +36,8 @@ describe('a message that is too large for any packet', () => {
 
   it('is not taken, as an event or a query', () => {
     const node = new Harness();
-    node.hearSerf('b', event(1, large));
-    node.hearSerf('b', heard({ payload: large }));
+    node.hear('b', event(1, large));
+    node.hear('b', heard({ payload: large }));
     expect(drops(node)).toEqual({ 'too-large': 2 });
     expect(node.outputs.some(({ kind }) => kind === 'user-event' || kind === 'query')).toBe(false);
   });
@@ -59,7 +60,7 @@ describe('a message that is too large for any packet', () => {
   it('is delivered locally if it is within Serf’s limit, and is not queued for gossip', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', event(1, new Uint8Array(2000)));
+    node.hear('b', event(1, new Uint8Array(2000)));
     expect(node.outputs.filter(({ kind }) => kind === 'user-event')).toHaveLength(1);
     expect(node.engine.stats().eventQueue).toBe(0);
     expect(drops(node)).toEqual({ 'too-large': 1 });
@@ -72,14 +73,14 @@ it('events that fill the memory push out the oldest, and a push/pull can still c
   const each = 8;
   const payload = (item: number): Uint8Array => new Uint8Array(9000).fill(item);
   for (let time = 1; time <= times; time += 1) {
-    for (let item = 0; item < each; item += 1) node.hearSerf('b', event(time, payload(item)));
+    for (let item = 0; item < each; item += 1) node.hear('b', event(time, payload(item)));
   }
   expect(times * each * 9000).toBeGreaterThan(2 * windowBytesMax);
   expect(offeredBytes(node)).toBeLessThan(1.1 * windowBytesMax);
   node.clear();
   // The oldest count as seen, the newest are known.
-  node.hearSerf('b', event(1, payload(99)));
-  node.hearSerf('b', event(times, payload(0)));
+  node.hear('b', event(1, payload(99)));
+  node.hear('b', event(times, payload(0)));
   expect(node.outputs.filter(({ kind }) => kind === 'user-event')).toEqual([]);
 });
 
@@ -89,8 +90,8 @@ it('names that no packet could carry are not kept, in any kind of message', () =
   node.hear('b', alive('b'), alive(name));
   node.hear('b', { kind: 'suspect', incarnation: 1, node: 'b', from: name });
   node.hear('b', { kind: 'dead', incarnation: 1, node: 'b', from: name });
-  node.hearSerf('b', { kind: 'join-intent', time: 1, node: name });
-  node.hearSerf('b', { kind: 'leave-intent', time: 2, node: name, prune: false });
+  node.hear('b', { kind: 'join-intent', time: 1, node: name });
+  node.hear('b', { kind: 'leave-intent', time: 2, node: name, prune: false });
   node.command({
     kind: 'query',
     name: 'load',
@@ -100,7 +101,7 @@ it('names that no packet could carry are not kept, in any kind of message', () =
     relayFactor: 0,
     timeoutMs: undefined,
   });
-  node.hearSerf('b', reply(asked(node), name, undefined));
+  node.hear('b', reply(asked(node), name, undefined));
   expect(drops(node)).toEqual({ 'bad-name': 6 });
   expect(node.member('b')?.status).toBe('alive');
 });

@@ -3,7 +3,8 @@
 import { expect, it } from 'vitest';
 
 import { delegateCallsMax } from '../../../src/core/membership/delegate-calls.ts';
-import { Harness, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 
 const warnings = ({ outputs }: Harness) =>
   outputs.flatMap((one) =>
@@ -13,7 +14,7 @@ const warnings = ({ outputs }: Harness) =>
 it('a full gossip queue warns once', () => {
   const node = new Harness({ broadcastQueueMax: 2 });
   const hear = (time: number) =>
-    node.hearSerf('b', { kind: 'user-event', time, name: 'e', payload: null, coalesce: false });
+    node.hear('b', { kind: 'user-event', time, name: 'e', payload: null, coalesce: false });
   for (const time of [1, 2]) hear(time);
   expect(warnings(node)).toEqual([]);
   for (const time of [3, 4]) hear(time);

@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import type { EngineOptions } from '../../../src/core/options.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { addressOf, alive } from '../../support/engine/messages.ts';
 import { heard } from '../../support/engine/query-messages.ts';
 
 /** The clocks of a node that has seen the times 69, 79 and 89. */
@@ -24,8 +25,8 @@ function told(node: Harness): readonly (string | number)[] {
 function hearAround(node: Harness, eventTime: number, queryTime: number): void {
   node.hear('b', alive('b'));
   for (const shift of [-2, -1, 0, 1]) {
-    node.hearSerf('b', event(eventTime + shift));
-    node.hearSerf('b', heard({ time: queryTime + shift, id: shift + 5 }));
+    node.hear('b', event(eventTime + shift));
+    node.hear('b', heard({ time: queryTime + shift, id: shift + 5 }));
   }
 }
 
@@ -36,7 +37,7 @@ describe('a node that starts with the clocks of an earlier run', () => {
     expect(node.engine.checkpoint()).toMatchObject(startClocks);
     expect(node.engine.stats()).toMatchObject(startClocks);
     const sent = node.command({ kind: 'user-event', name: 'x', payload: empty, coalesce: false });
-    expect(node.result(sent)).toMatchObject({ ok: true, value: { time: 80 } });
+    expect(sent.result).toMatchObject({ ok: true, value: { time: 80 } });
   });
 
   it('never starts a clock at less than one', () => {
@@ -77,8 +78,8 @@ describe('a node that starts with the clocks of an earlier run', () => {
   it('does not forward old events', () => {
     const node = new Harness({ startClocks });
     node.hear('b', alive('b'));
-    node.hearSerf('b', event(79));
-    node.hearSerf('b', heard({ time: 89 }));
+    node.hear('b', event(79));
+    node.hear('b', heard({ time: 89 }));
     expect(node.engine.stats()).toMatchObject({ eventQueue: 0, queryQueue: 0 });
   });
 });

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 
 import { queryFlags } from '../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive, Harness } from '../../support/engine/harness.ts';
+import { Harness } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 
 const measures = (node: Harness) => node.engine.stats().measures;
 const quiet = { gossipNodes: 0, indirectChecks: 0, streamProbes: false };
@@ -75,12 +76,12 @@ describe('the measures of an engine', () => {
       relayFactor: 0,
       timeoutMs: undefined,
     });
-    node.advance(1000, () => node.sentSerf('query').length > 0);
-    const [query] = node.sentSerf('query');
+    node.advance(1000, () => node.sentOf('query').length > 0);
+    const [query] = node.sentOf('query');
     const before = measures(node);
     for (const flags of [queryFlags.ack, 0]) {
       for (let time = 0; time < 3; time += 1) {
-        node.hearSerf('b', {
+        node.hear('b', {
           kind: 'query-response',
           time: query?.time ?? 0,
           id: query?.id ?? 0,
@@ -108,9 +109,9 @@ describe('the measures of an engine', () => {
       coalesce: false,
     } as const;
     const { length } = codec.encodeSerf(message);
-    node.hearSerf('b', message);
+    node.hear('b', message);
     expect(measures(node).messageBytesReceived).toEqual({ count: 1, latest: [length] });
-    node.advance(1000, () => node.sentSerf('user-event').length > 0);
+    node.advance(1000, () => node.sentOf('user-event').length > 0);
     expect(measures(node).messageBytesSent.latest).toContain(length);
   });
 

@@ -5,7 +5,7 @@ import type { OwnerDelta } from '../../../src/model/messages/catalogue-message.t
 import type { Output } from '../../../src/core/output.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { addressOf, alive } from '../../support/engine/harness.ts';
+import { addressOf, alive } from '../../support/engine/messages.ts';
 import { RecordedNode } from './recorded-node.ts';
 
 const text = (body: string): Uint8Array => new TextEncoder().encode(body);
@@ -31,12 +31,12 @@ function busyNode(): RecordedNode {
     services: [{ id: 'api', body: text('mine') }],
     awaitSpread: true,
   });
-  node.hearSerf('b', { kind: 'catalogue-deltas', deltas: [deltaOf('b', 0, 'one', 'two')] });
+  node.hear('b', { kind: 'catalogue-deltas', deltas: [deltaOf('b', 0, 'one', 'two')] });
   node.advance(500);
-  node.hearSerf('b', { kind: 'catalogue-deltas', deltas: [deltaOf('b', 4, 'five')] });
-  node.hearSerf('c', { kind: 'catalogue-digest', hashes: new Uint8Array(128).fill(7) });
+  node.hear('b', { kind: 'catalogue-deltas', deltas: [deltaOf('b', 4, 'five')] });
+  node.hear('c', { kind: 'catalogue-digest', hashes: new Uint8Array(128).fill(7) });
   const heads = [{ owner: 'c', epoch: 36, version: 9 }];
-  node.hearSerf('c', { kind: 'catalogue-notice', isReply: false, heads });
+  node.hear('c', { kind: 'catalogue-notice', isReply: false, heads });
   node.advance(3_000);
   const from = addressOf('b');
   const request = { kind: 'check-outputs-request', id: 'api' } as const;

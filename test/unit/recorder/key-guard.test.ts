@@ -3,7 +3,7 @@ import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
 import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { alive } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 import { heard } from '../../support/engine/query-messages.ts';
 import { RecordedNode, keyOf } from './recorded-node.ts';
 
@@ -42,10 +42,10 @@ describe('the keys of a recorded node', () => {
   it('are in no recording, whatever key queries bring, and the replay takes the same course', () => {
     const node = new RecordedNode({ keys: [own] });
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('b', keyQuery('_serf_install-key', installed, 5));
-    node.hearSerf('b', keyQuery('_serf_use-key', installed, 6));
-    node.hearSerf('b', keyQuery('_serf_remove-key', own, 7));
-    node.hearSerf('b', heard({ name: '_serf_list-keys', payload: null, time: 8, id: 8 }));
+    node.hear('b', keyQuery('_serf_install-key', installed, 5));
+    node.hear('b', keyQuery('_serf_use-key', installed, 6));
+    node.hear('b', keyQuery('_serf_remove-key', own, 7));
+    node.hear('b', heard({ name: '_serf_list-keys', payload: null, time: 8, id: 8 }));
     node.advance(5_000);
     const recording = node.engine.recording();
     expectNoKey(recording, own, installed);
@@ -60,8 +60,8 @@ describe('the keys of a recorded node', () => {
     node.command({ kind: 'keys', operation: 'install', key: given, relayFactor: 0 });
     node.command({ kind: 'keys', operation: 'list', key: new Uint8Array(0), relayFactor: 0 });
     node.advance(500);
-    node.hearSerf('b', keyResponse([own, listed]));
-    node.hearSerf('c', {
+    node.hear('b', keyResponse([own, listed]));
+    node.hear('c', {
       kind: 'relay',
       destinationAddress: Uint8Array.of(127, 0, 0, 3),
       destinationPort: 7946,
@@ -87,8 +87,8 @@ describe('the keys of a recorded node', () => {
     node.hear('b', { kind: 'user', payload: whole.subarray(0, whole.length - 2) });
     const response = keyResponse([listed]);
     const garbled = 'payload' in response && response.payload !== null ? response.payload : whole;
-    node.hearSerf('b', heard({ name: '_serf_install-key', payload: garbled.subarray(0, -9) }));
-    node.hearSerf('b', {
+    node.hear('b', heard({ name: '_serf_install-key', payload: garbled.subarray(0, -9) }));
+    node.hear('b', {
       kind: 'query-response',
       time: 1,
       id: 1,
@@ -104,14 +104,14 @@ describe('the keys of a recorded node', () => {
   it('are in no recording when they arrived before they were known as keys', () => {
     const node = new RecordedNode({ keys: [own] });
     const text = installed.toString('base64');
-    node.hearSerf('b', {
+    node.hear('b', {
       kind: 'user-event',
       time: 3,
       name: 'oops',
       payload: new TextEncoder().encode(`the next key is ${text}`),
       coalesce: false,
     });
-    node.hearSerf('b', keyQuery('_serf_install-key', installed, 5));
+    node.hear('b', keyQuery('_serf_install-key', installed, 5));
     expectNoKey(node.engine.recording(), installed);
   });
 
@@ -125,7 +125,7 @@ describe('the keys of a recorded node', () => {
     };
     const node = new RecordedNode({ keyring: full });
     node.hear('b', alive('b'));
-    node.hearSerf('b', keyQuery('_serf_install-key', installed, 5));
+    node.hear('b', keyQuery('_serf_install-key', installed, 5));
     const sent = node.outputs.filter(
       (output) =>
         output.kind === 'send' && Buffer.from(output.message).includes('no space left on device'),
@@ -138,7 +138,7 @@ describe('the keys of a recorded node', () => {
     const node = new RecordedNode({ keys: [own] });
     node.hear('b', alive('b'));
     for (let time = 1; time <= 600; time += 1) {
-      node.hearSerf('b', keyQuery('_serf_install-key', keyOf(`${time}`, time % 40), time));
+      node.hear('b', keyQuery('_serf_install-key', keyOf(`${time}`, time % 40), time));
     }
     const recording = node.engine.recording();
     for (let time = 1; time <= 600; time += 1) {

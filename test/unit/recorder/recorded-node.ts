@@ -5,8 +5,6 @@ import { createHash } from 'node:crypto';
 import type { Command, Input } from '../../../src/core/input.ts';
 import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
 import type { Output } from '../../../src/core/output.ts';
-import type { PacketMessage } from '../../../src/model/messages/message.ts';
-import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { recorderDefaults } from '../../../src/recorder/bounds.ts';
 import type { RecorderBounds } from '../../../src/recorder/bounds.ts';
@@ -14,7 +12,8 @@ import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { keyringAccess } from '../../../src/workers/storage/keyring-access.ts';
-import { addressOf } from '../../support/engine/harness.ts';
+import { addressOf, wrapped } from '../../support/engine/messages.ts';
+import type { Message } from '../../support/engine/messages.ts';
 
 /** A key that occurs nowhere else. */
 export function keyOf(name: string, bytes = 32): Buffer {
@@ -59,12 +58,8 @@ export class RecordedNode {
     return outputs;
   }
 
-  hear(from: string, ...messages: readonly PacketMessage[]): void {
-    this.input({ kind: 'packet', from: addressOf(from), messages });
-  }
-
-  hearSerf(from: string, message: SerfMessage): void {
-    this.hear(from, { kind: 'user', payload: codec.encodeSerf(message) });
+  hear(from: string, ...messages: readonly Message[]): void {
+    this.input({ kind: 'packet', from: addressOf(from), messages: messages.map(wrapped) });
   }
 
   advance(ms: number): void {

@@ -5,7 +5,7 @@ import type { PushPull } from '../../../src/model/messages/message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { recordingVersion } from '../../../src/recorder/recording.ts';
 import { replay } from '../../../src/testing/replay.ts';
-import { alive } from '../../support/engine/harness.ts';
+import { alive } from '../../support/engine/messages.ts';
 import { heard } from '../../support/engine/query-messages.ts';
 import { recordedCluster } from '../../support/simulation/recorded-cluster.ts';
 import { RecordedNode } from './recorded-node.ts';
@@ -23,7 +23,7 @@ describe('a recording', () => {
   it('replays a node’s inputs and outputs: members, events, queries, time', () => {
     const node = new RecordedNode();
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('b', heard({ time: 4, id: 4, name: 'load' }));
+    node.hear('b', heard({ time: 4, id: 4, name: 'load' }));
     node.command({
       kind: 'user-event',
       name: 'deploy',
@@ -89,7 +89,7 @@ describe('a recording', () => {
     const node = new RecordedNode({ bounds: { bytesMax: 1_000 } });
     node.advance(60_000);
     expect(node.engine.recording().length).toBeLessThan(10_000);
-    node.hearSerf('b', heard({ payload: new Uint8Array(2_000) }));
+    node.hear('b', heard({ payload: new Uint8Array(2_000) }));
     node.hear('b', alive('b'));
     const result = replay(node.engine.recording());
     expect(result.members).toEqual(node.engine.members);

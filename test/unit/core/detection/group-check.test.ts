@@ -7,7 +7,8 @@ import { groupMax } from '../../../../src/core/detection/live-peers.ts';
 import { recentMs } from '../../../../src/core/detection/recent-deaths.ts';
 import type { EngineOptions } from '../../../../src/core/options.ts';
 import type { Output } from '../../../../src/core/output.ts';
-import { addressOf, alive, Harness } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 /** `walled` refuses the node's connections, but answers relays. `vanished` answers nothing. */
 type Conduct = 'well' | 'serf' | 'ended' | 'walled' | 'vanished' | 'tcp-only';
@@ -172,13 +173,13 @@ describe('a node whose tethers have ended', () => {
 
   it('checks a member itself if the node that asked for the check ends too', () => {
     const scene = new Scene().hearOf('efghij').run(50).end('d');
-    scene.node.hearSerf('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
+    scene.node.hear('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
     expect(scene.end('bc').run(700).failed).toBe('bcdefghij');
   });
 
   it('waits for no witness that has failed', () => {
     const scene = new Scene().end('c');
-    scene.node.hearSerf('b', { kind: 'refusal-report', from: 'b', node: 'c', refusals: 1 });
+    scene.node.hear('b', { kind: 'refusal-report', from: 'b', node: 'c', refusals: 1 });
     scene.hearOf('b').run(200);
     expect(scene.failed).toBe('bc');
   });
@@ -233,7 +234,7 @@ describe('a node that has declared a group failed', () => {
 
   it('pings neither one that has been removed, nor an address that a live member has taken over', () => {
     const scene = declared();
-    scene.node.hearSerf('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
+    scene.node.hear('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
     scene.node.hear('j', { ...alive('e'), node: 'k' });
     expect(pinged(scene, 2_000)).toEqual([]);
   });

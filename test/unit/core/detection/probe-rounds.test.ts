@@ -1,8 +1,8 @@
 /** The order of probes, and how long an ignored ping counts. */
 
 import { expect, it } from 'vitest';
-import { addressOf, alive, crowd } from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+import { addressOf, alive, crowd } from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 it.each([
   { size: 2, returns: true },
@@ -12,16 +12,16 @@ it.each([
   { size: 6, returns: true },
   { size: 6, returns: false },
 ])('a node probes each live member once in every round: %j', ({ size, returns }) => {
-  const scene = new Scene({ gossipToTheDeadMs: 1_000 }).meet(...crowd(size));
-  scene.make('m1', 'left');
+  const harness = Harness.withPeers({ gossipToTheDeadMs: 1_000 }).meet(...crowd(size));
+  harness.make('m1', 'left');
   // After two rounds, SWIM has forgotten the member.
-  if (!returns) scene.advance(2_000 * size + 2_000);
-  scene.host('m1', 'answers');
-  scene.hear(alive('m1', { incarnation: 2 }));
-  scene.advance(1_000 * size + 1_000);
-  scene.clear();
-  scene.advance(10_000 * size);
-  const counts = crowd(size).map((name) => scene.sent('ping', addressOf(name)).length);
+  if (!returns) harness.advance(2_000 * size + 2_000);
+  harness.peers.host('m1', 'answers');
+  harness.hear('w', alive('m1', 2));
+  harness.advance(1_000 * size + 1_000);
+  harness.clear();
+  harness.advance(10_000 * size);
+  const counts = crowd(size).map((name) => harness.sends('ping', addressOf(name)).length);
   expect(Math.min(...counts)).toBeGreaterThanOrEqual(8);
   expect(Math.max(...counts)).toBeLessThanOrEqual(11);
 });
@@ -29,25 +29,25 @@ it.each([
 it.each([0, 1, 500, 1_000])(
   'pings that a member ignored before its refutation do not confirm a dead message %i ms after it',
   (afterMs) => {
-    const scene = new Scene().meet('x', ...crowd(4));
-    scene.host('x', 'silent');
-    scene.make('x', 'suspect');
-    scene.advance(3_500);
-    scene.host('x', 'answers');
-    scene.hear(alive('x', { incarnation: 2 }));
-    scene.advance(afterMs);
-    scene.hear({ kind: 'dead', node: 'x', incarnation: 2, from: 'm1' });
-    scene.advance(2_000);
-    expect(scene.facts('node-failed')).toEqual([]);
+    const harness = Harness.withPeers().meet('x', ...crowd(4));
+    harness.peers.host('x', 'silent');
+    harness.make('x', 'suspect');
+    harness.advance(3_500);
+    harness.peers.host('x', 'answers');
+    harness.hear('w', alive('x', 2));
+    harness.advance(afterMs);
+    harness.hear('w', { kind: 'dead', node: 'x', incarnation: 2, from: 'm1' });
+    harness.advance(2_000);
+    expect(harness.facts('node-failed')).toEqual([]);
   },
 );
 
 it('nodes that learn of the same members do not all probe them in the same order', () => {
   const orders = [0, 1, 2].map((seed) => {
-    const scene = new Scene({}, seed).meet(...crowd(9));
-    scene.advance(9_000);
-    return scene
-      .sent('ping')
+    const harness = Harness.withPeers({}, seed).meet(...crowd(9));
+    harness.advance(9_000);
+    return harness
+      .sends('ping')
       .map(({ node }) => node)
       .join();
   });
@@ -60,10 +60,11 @@ it.each([
   { accusers: ['a', 'm1'], afterMs: 11_381 + 1_000 },
   { accusers: ['a'], afterMs: 24_000 + 1_000 },
 ])('a silent member that $accusers accuse fails after $afterMs ms', ({ accusers, afterMs }) => {
-  const scene = new Scene().meet('x', ...crowd(4));
-  const at = scene.now + afterMs;
-  scene.host('x', 'silent');
-  for (const from of accusers) scene.hear({ kind: 'suspect', node: 'x', incarnation: 1, from });
-  scene.advance(30_000);
-  expect(scene.facts('node-failed')).toMatchObject([{ name: 'x', at }]);
+  const harness = Harness.withPeers().meet('x', ...crowd(4));
+  const at = harness.now + afterMs;
+  harness.peers.host('x', 'silent');
+  for (const from of accusers)
+    harness.hear('w', { kind: 'suspect', node: 'x', incarnation: 1, from });
+  harness.advance(30_000);
+  expect(harness.facts('node-failed')).toMatchObject([{ name: 'x', at }]);
 });

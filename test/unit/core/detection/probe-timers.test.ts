@@ -2,7 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
 function probing(): Harness {
   const node = new Harness({ gossipNodes: 0, gossipIntervalMs: 1e9 });

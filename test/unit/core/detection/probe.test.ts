@@ -8,7 +8,7 @@ import type { Outcome, Plan } from '../../../../src/core/detection/probe.ts';
 import { defaultLimits, profiles } from '../../../../src/node/options/profiles.ts';
 import { seededRandom } from '../../../../src/utils/random.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf } from '../../../support/engine/harness.ts';
+import { addressOf } from '../../../support/engine/messages.ts';
 
 const target = { name: 'b', ...addressOf('b') };
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import type { Ping } from '../../../../src/model/messages/message.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const others = ['b', 'c', 'd', 'e'];
 

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { rollCallMembersMax } from '../../../../src/core/detection/roll-call.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const relays = ['b', 'c', 'd'];
 /** The shortest suspicion timeout among up to ten members. */

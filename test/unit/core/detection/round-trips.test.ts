@@ -3,7 +3,8 @@
 import { expect, it } from 'vitest';
 
 import { RoundTrips } from '../../../../src/core/detection/round-trips.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 /** A node that has measured a round trip of 300 ms to `b`. */
 function distant(): Harness {
@@ -48,7 +49,7 @@ it('a probe on demand waits for a ping by TCP, which takes two round trips', () 
   node.advance(1_000, () => node.exchanges().length > 0);
   node.advance(620);
   node.endStreamPing('ack');
-  expect(node.result(probe)).toMatchObject({ value: { isSilent: false } });
+  expect(probe.result).toMatchObject({ value: { isSilent: false } });
 });
 
 it('a distant member keeps its name against a rival, although a proxy refuses', () => {

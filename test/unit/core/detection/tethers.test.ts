@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { tethersAcceptedMax } from '../../../../src/core/detection/tethers.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import type { RefusalReport } from '../../../../src/model/messages/refusal-report.ts';
-import { addressOf, alive, Harness } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 type Dial = Extract<Output, { kind: 'exchange' }>;
 
@@ -129,11 +130,11 @@ describe('a tether that closes', () => {
     const { node, tether } = tetheredTo('bc');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node);
-    expect(node.sentSerf('refusal-report')).toEqual([report('a', 1)]);
+    expect(node.sentOf('refusal-report')).toEqual([report('a', 1)]);
     node.advance(200);
     refused(node);
     expect(node.member('b')?.status).toBe('alive');
-    node.hearSerf('c', report('c', 2));
+    node.hear('c', report('c', 2));
     expect(node.member('b')?.status).toBe('failed');
     expect(node.facts('node-failed')).toMatchObject([
       { name: 'b', from: 'a', cause: { kind: 'process-gone', witnesses: ['a', 'c'] } },
@@ -157,7 +158,7 @@ describe('a tether that closes', () => {
     refused(node);
     node.advance(200);
     refused(node);
-    node.hearSerf('c', report('c', 1));
+    node.hear('c', report('c', 1));
     for (const _ of [1, 2]) {
       node.advance(100);
       refused(node);
@@ -240,22 +241,22 @@ describe('a tether that closes', () => {
 describe('a report of refusals', () => {
   it('makes a node check for itself, and answer the sender', () => {
     const { node } = tetheredTo('bc');
-    node.hearSerf('c', report('c', 2));
+    node.hear('c', report('c', 2));
     expect(node.member('b')?.status).toBe('alive');
     refused(node);
     node.advance(200);
     refused(node);
     expect(node.member('b')?.status).toBe('failed');
-    expect(node.sentSerf('refusal-report')).toEqual([report('a', 1), report('a', 2)]);
+    expect(node.sentOf('refusal-report')).toEqual([report('a', 1), report('a', 2)]);
   });
 
   it('is dropped if it comes from somebody without a tether, or too often', () => {
     const { node } = tetheredTo('bc');
-    node.hearSerf('d', report('d', 2));
+    node.hear('d', report('d', 2));
     expect(looks(node)).toHaveLength(0);
     expect(node.engine.stats().drops['not-allowed']).toBe(1);
     for (let count = 0; count < 40; count += 1) {
-      node.hearSerf('c', report('c', 2));
+      node.hear('c', report('c', 2));
       refused(node, 'closed');
     }
     expect(looks(node)).toHaveLength(32);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { verificationsMax } from '../../../../src/core/detection/verifications.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const dead = (node: string, from = 'c') => ({ kind: 'dead', node, incarnation: 1, from }) as const;
 const suspect = (from: string) => ({ kind: 'suspect', node: 'b', incarnation: 1, from }) as const;

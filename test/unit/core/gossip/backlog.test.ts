@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 
 import type { PushPull } from '../../../../src/model/messages/message.ts';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
 /** A node never retires the message about itself. */
 const ownAlive = 1;
@@ -17,7 +18,7 @@ function afterJoins(count: number, gossipMs = 400): Harness {
   stateOf(node);
   for (let index = 0; index < count; index += 1) {
     node.hear('n', alive(`n${index}`));
-    node.hearSerf('n', { kind: 'join-intent', time: 5, node: `n${index}` });
+    node.hear('n', { kind: 'join-intent', time: 5, node: `n${index}` });
   }
   node.advance(gossipMs);
   return node;
@@ -52,8 +53,8 @@ it('a node with a gossip backlog keeps gossiping newer messages, suspicions, dea
   node.hear('n', alive('n1', 2));
   node.hear('n', { kind: 'suspect', incarnation: 1, node: 'n2', from: 'n9' });
   node.hearAndVerify('n', { kind: 'dead', incarnation: 1, node: 'n3', from: 'n9' });
-  node.hearSerf('n', { kind: 'join-intent', time: 6, node: 'n4' });
-  node.hearSerf('n', { kind: 'leave-intent', time: 6, node: 'n5', prune: false });
+  node.hear('n', { kind: 'join-intent', time: 6, node: 'n4' });
+  node.hear('n', { kind: 'leave-intent', time: 6, node: 'n5', prune: false });
   node.advance(100);
   node.pushPullReply(before);
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 2 });

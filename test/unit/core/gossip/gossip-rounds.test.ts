@@ -2,7 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
 const batches = 40;
 const eventsPerBatch = 3;
@@ -14,7 +15,7 @@ function afterStream(): Harness {
   node.advance(2_000);
   for (let batch = 0; batch < batches; batch += 1) {
     node.advance(160);
-    node.hearSerf(
+    node.hear(
       'b',
       ...Array.from({ length: eventsPerBatch }, (_, index) => {
         const time = 1 + batch * eventsPerBatch + index;
@@ -28,7 +29,7 @@ function afterStream(): Harness {
 
 function transmissions(node: Harness): number[] {
   const counts = Array<number>(batches * eventsPerBatch).fill(0);
-  for (const { time } of node.sentSerf('user-event')) {
+  for (const { time } of node.sentOf('user-event')) {
     counts[Number(time) - 1] = (counts[Number(time) - 1] ?? 0) + 1;
   }
   return counts;
@@ -59,9 +60,9 @@ it.each([
     node.advance(2_000);
     node.hear('b', alive('f'));
     node.advance(2_000);
-    node.hearSerf('b', { kind: 'user-event', time: 1, name: 'e', payload: null, coalesce: false });
+    node.hear('b', { kind: 'user-event', time: 1, name: 'e', payload: null, coalesce: false });
     node.advance(2_000);
     expect(node.sentOf('alive').filter((one) => one.node === 'f')).toHaveLength(alives);
-    expect(node.sentSerf('user-event')).toHaveLength(2);
+    expect(node.sentOf('user-event')).toHaveLength(2);
   },
 );

@@ -4,7 +4,8 @@ import { describe, expect, it } from 'vitest';
 
 import { foreignPool } from '../../../../src/core/joining/consul-pool.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, Harness } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf } from '../../../support/engine/messages.ts';
 
 const pool = { datacenter: 'dc1', segment: '' };
 const server = { role: 'consul', dc: 'dc1', segment: '', wan_join_port: '8302' };

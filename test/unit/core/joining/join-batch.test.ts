@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 /** Node `n<stream>` joins by the stream of that number. */
 function join(
@@ -179,12 +180,12 @@ describe('a newcomer', () => {
 
   const doings = (node: Harness) => ({
     gossips: node.sentOf('alive').some((message) => message.node !== 'b'),
-    announces: node.sentSerf('join-intent').length > 0,
+    announces: node.sentOf('join-intent').length > 0,
   });
 
   it('of a batch gossips about no join, and delays its intent for a second', () => {
     const node = newcomer(alive('a'));
-    expect(node.result(1)?.ok).toBe(true);
+    expect(node.outputsOf('answered')).toMatchObject([{ id: 1, result: { ok: true } }]);
     node.advance(999);
     expect(doings(node)).toEqual({ gossips: false, announces: false });
     node.advance(1);
@@ -217,7 +218,7 @@ describe('a newcomer', () => {
     const node = newcomer(alive('a'));
     node.command({ kind: 'leave' });
     node.advance(2_000);
-    expect(node.sentSerf('leave-intent')).not.toEqual([]);
-    expect(node.sentSerf('join-intent')).toEqual([]);
+    expect(node.sentOf('leave-intent')).not.toEqual([]);
+    expect(node.sentOf('join-intent')).toEqual([]);
   });
 });

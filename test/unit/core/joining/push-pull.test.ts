@@ -4,7 +4,8 @@ import type { NodeEntry, PushPull } from '../../../../src/model/messages/message
 import type { SerfState } from '../../../../src/model/messages/serf-message.ts';
 import { ownVersions, versionsToBytes } from '../../../../src/model/members/versions.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const entry = (name: string, changes: Partial<NodeEntry> = {}): NodeEntry => ({
   name,
@@ -94,7 +95,7 @@ describe('merging', () => {
   it('moves the clocks to what the remote has seen, takes its intents and its events', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('c', { kind: 'leave-intent', node: 'c', time: 3, prune: false });
+    node.hear('c', { kind: 'leave-intent', node: 'c', time: 3, prune: false });
     node.pushPullReply(
       state(
         [],
@@ -134,7 +135,7 @@ describe('joining', () => {
 
   it('exchanges states, then announces itself at the present member time', () => {
     const node = new Harness();
-    const id = node.command({ kind: 'join', targets: [target], ignoreOld: false });
+    const call = node.command({ kind: 'join', targets: [target], ignoreOld: false });
     const [exchange] = node.exchanges();
     expect(exchange).toMatchObject({ to: target, expectsReply: true, request: { join: true } });
     node.input({
@@ -142,19 +143,19 @@ describe('joining', () => {
       exchange: exchange?.exchange ?? 0,
       message: state([entry('b')], serfState({ time: 9 }), true),
     });
-    expect(node.result(id)).toEqual({
+    expect(call.result).toEqual({
       ok: true,
       value: { kind: 'join', joined: [target], failures: [] },
     });
     node.advance(1000);
-    expect(node.sentSerf('join-intent')[0]).toEqual({ kind: 'join-intent', node: 'a', time: 9 });
+    expect(node.sentOf('join-intent')[0]).toEqual({ kind: 'join-intent', node: 'a', time: 9 });
   });
 
   // Go: TestMemberlist_Join_DeadNode
   it('reports each target that failed, and why', () => {
     const node = new Harness();
     const targets = ['b', 'c', 'd', 'e'].map(addressOf);
-    const id = node.command({ kind: 'join', targets, ignoreOld: false });
+    const call = node.command({ kind: 'join', targets, ignoreOld: false });
     const [one, two, three, four] = node.exchanges().map(({ exchange }) => exchange);
     const failure = { reason: 'refused', text: 'connection refused' } as const;
     node.input({ kind: 'exchange-failed', exchange: one ?? 0, failure });
@@ -162,13 +163,13 @@ describe('joining', () => {
     node.input({ kind: 'exchange-replied', exchange: two ?? 0, message });
     const strange = entry('d', { versions: Uint8Array.of(9, 9, 9, 9, 9, 9) });
     node.input({ kind: 'exchange-replied', exchange: three ?? 0, message: state([strange]) });
-    expect(node.result(id)).toBeUndefined();
+    expect(call.result).toBeUndefined();
     const taken = entry('a', { address: ipToBytes('127.0.0.99') });
     node.input({ kind: 'exchange-replied', exchange: four ?? 0, message: state([taken]) });
-    expect(node.result(id)).toBeUndefined();
+    expect(call.result).toBeUndefined();
     // Whoever has the name lives.
     node.endStreamPing('ack');
-    const result = node.result(id);
+    const { result } = call;
     const failures = result?.ok === true && result.value.kind === 'join' && result.value.failures;
     expect(failures && failures.map(({ reason }) => reason)).toEqual([
       'refused',
@@ -187,10 +188,10 @@ describe('joining', () => {
     ['left', [entry('a'), entry('b', { state: 3 })]],
   ])('fails if the reply lists no other live member: %s', (reason, nodes) => {
     const node = new Harness();
-    const id = node.command({ kind: 'join', targets: [target], ignoreOld: false });
+    const call = node.command({ kind: 'join', targets: [target], ignoreOld: false });
     const exchange = node.exchanges()[0]?.exchange ?? 0;
     node.input({ kind: 'exchange-replied', exchange, message: state(nodes) });
-    expect(node.result(id)).toMatchObject({ value: { joined: [], failures: [{ reason }] } });
+    expect(call.result).toMatchObject({ value: { joined: [], failures: [{ reason }] } });
   });
 
   it('that ignores old events takes none from before', () => {
@@ -220,8 +221,8 @@ describe('an event that overtakes the answer to a join', () => {
     const told = (): string[] =>
       node.outputs.flatMap((output) => (output.kind === 'user-event' ? [output.event.name] : []));
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld });
-    node.hearSerf('c', old);
-    node.hearSerf('c', fresh);
+    node.hear('c', old);
+    node.hear('c', fresh);
     expect(told()).toEqual(ignoreOld ? [] : ['old', 'fresh']);
     const message = state([entry('b')], serfState({ eventTime: 5 }), true);
     node.input({
@@ -240,7 +241,7 @@ describe('an event that overtakes the answer to a join', () => {
   it('is delivered after a join that failed', () => {
     const node = new Harness();
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: true });
-    node.hearSerf('c', old);
+    node.hear('c', old);
     const failure = { reason: 'refused', text: 'no' } as const;
     node.input({ kind: 'exchange-failed', exchange: node.exchanges()[0]?.exchange ?? 0, failure });
     expect(node.outputs.filter(({ kind }) => kind === 'user-event')).toHaveLength(1);
@@ -317,7 +318,7 @@ describe('the leave of a member that this node never knew', () => {
 
   it('is not passed on if it came by gossip, which brings no event clock', () => {
     const node = new Harness();
-    node.hearSerf('b', { kind: 'leave-intent', time: 5, node: 'c', prune: false });
+    node.hear('b', { kind: 'leave-intent', time: 5, node: 'c', prune: false });
     expect(leftIn(node.pushPullReply(state([entry('c')], serfState(), true), 'c')) || []).toEqual(
       [],
     );

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const options = { pushPullIntervalMs: 30_000 };
 
@@ -37,7 +38,7 @@ describe('a node that is pinged while it knows no other member', () => {
     pushPullsWhilePinged(node, 'b', 31);
     node.hear('b', alive('b'));
     ping(node, 'b');
-    node.hearSerf('b', { kind: 'leave-intent', node: 'b', time: 5, prune: false });
+    node.hear('b', { kind: 'leave-intent', node: 'b', time: 5, prune: false });
     node.hear('b', { kind: 'dead', node: 'b', incarnation: 1, from: 'b' });
     node.advance(600_000);
     expect(pushPullsWhilePinged(node, 'c', 3)).toEqual([1, 3]);

@@ -9,13 +9,14 @@ import { codec } from '../../../../src/wire/codec.ts';
 import {
   addressOf,
   alive,
+  aliveWith,
   crowd,
   entryOf,
   eventAt,
   queryOf,
   stateOf,
-} from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 const longest = 'x'.repeat(nodeNameLengthMax);
 const speaks = (...bytes: number[]): Partial<Alive> => ({ versions: Uint8Array.from(bytes) });
@@ -48,16 +49,16 @@ const variants: readonly (readonly [Partial<Alive>, string?])[] = [
 it.each(variants.map(([changes, reason]) => ({ changes, reason })))(
   'a node lists and announces a new member only if its alive message is valid (row %$)',
   ({ changes, reason }) => {
-    const scene = new Scene().meet('b');
+    const harness = Harness.withPeers().meet('b');
     const said = { ...alive('x'), ...changes };
-    scene.hear(said);
-    scene.advance(200);
+    harness.hear('w', said);
+    harness.advance(200);
     const isValid = reason === undefined;
-    expect(scene.drops).toEqual(isValid ? {} : { [reason]: 1 });
-    expect(scene.member(said.node)?.port).toBe(isValid ? 7946 : undefined);
-    const announced = scene.sent('alive').find(({ node }) => node === said.node);
+    expect(harness.drops).toEqual(isValid ? {} : { [reason]: 1 });
+    expect(harness.member(said.node)?.port).toBe(isValid ? 7946 : undefined);
+    const announced = harness.sends('alive').find(({ node }) => node === said.node);
     expect(announced?.port).toBe(isValid ? 7946 : undefined);
-    expect(scene.sent('alive').map(({ node }) => node)).toContain('a');
+    expect(harness.sends('alive').map(({ node }) => node)).toContain('a');
   },
 );
 
@@ -73,14 +74,14 @@ it.each([
 ] as const)(
   'a node drops an accusation or an intent only if a name in it is too long: %j',
   ({ kind, isTooLong }) => {
-    const scene = new Scene().meet('b', 'x');
+    const harness = Harness.withPeers().meet('b', 'x');
     const name = isTooLong ? `${longest}x` : longest;
     if (kind === 'suspect' || kind === 'dead')
-      scene.hear({ kind, node: 'x', incarnation: 1, from: name });
-    else scene.hear({ kind, node: name, time: 1, prune: false });
-    scene.advance(200);
-    expect(scene.drops).toEqual(isTooLong ? { 'bad-name': 1 } : {});
-    expect(scene.sent(kind).length === 0).toBe(isTooLong);
+      harness.hear('w', { kind, node: 'x', incarnation: 1, from: name });
+    else harness.hear('w', { kind, node: name, time: 1, prune: false });
+    harness.advance(200);
+    expect(harness.drops).toEqual(isTooLong ? { 'bad-name': 1 } : {});
+    expect(harness.sends(kind).length === 0).toBe(isTooLong);
   },
 );
 
@@ -96,15 +97,15 @@ describe.each(['join-intent', 'leave-intent', 'user-event', 'query'] as const)('
     'is neither believed nor forwarded if its Lamport time is too far ahead: %j',
     ({ clock, time, isBelieved }) => {
       const startClocks = { memberTime: clock, eventTime: clock, queryTime: clock };
-      const scene = new Scene({ startClocks }).meet('b');
+      const harness = Harness.withPeers({ startClocks }).meet('b');
       const wire = { time: Number.isSafeInteger(time) ? time : BigInt(time) };
-      if (kind === 'query') scene.hear(queryOf(wire));
-      else if (kind === 'user-event') scene.hear({ ...eventAt(0), ...wire });
-      else scene.hear({ kind, node: 'b', prune: false, ...wire });
-      scene.advance(200);
-      expect(scene.drops).toEqual(isBelieved ? {} : { 'bad-time': 1 });
-      expect(scene.sent(kind).length > 0).toBe(isBelieved);
-      expect(Math.max(...Object.values(scene.engine.clocks))).toBe(isBelieved ? time + 1 : clock);
+      if (kind === 'query') harness.hear('w', queryOf(wire));
+      else if (kind === 'user-event') harness.hear('w', { ...eventAt(0), ...wire });
+      else harness.hear('w', { kind, node: 'b', prune: false, ...wire });
+      harness.advance(200);
+      expect(harness.drops).toEqual(isBelieved ? {} : { 'bad-time': 1 });
+      expect(harness.sends(kind).length > 0).toBe(isBelieved);
+      expect(Math.max(...Object.values(harness.engine.clocks))).toBe(isBelieved ? time + 1 : clock);
     },
   );
 });
@@ -114,30 +115,30 @@ it.each([
   { standing: 'new', room: 0, reason: 'overload', isTaken: false },
   { standing: 'new', ip: '192.0.2.1', room: 1, reason: 'not-allowed', isTaken: false },
   { standing: 'new', ip: '192.0.2.1', room: 0, reason: 'not-allowed', isTaken: false },
-  { standing: 'forgotten', ip: '10.9.9.9', room: 1, isTaken: true },
+  { standing: 'forgotten', ip: '127.9.9.9', room: 1, isTaken: true },
   { standing: 'forgotten', room: 0, reason: 'overload', isTaken: false },
   { standing: 'forgotten', ip: '192.0.2.1', room: 1, reason: 'not-allowed', isTaken: false },
   { standing: 'left', room: 0, isTaken: true },
-  { standing: 'left', ip: '10.9.9.9', room: 0, isTaken: true },
+  { standing: 'left', ip: '127.9.9.9', room: 0, isTaken: true },
   { standing: 'left', ip: '192.0.2.1', room: 1, reason: 'not-allowed', isTaken: false },
   { standing: 'alive', room: 0, isTaken: true },
   { standing: 'alive', ip: '192.0.2.1', room: 1, reason: 'not-allowed', isTaken: false },
   // The process at the old address still holds the name.
-  { standing: 'alive', ip: '10.9.9.9', room: 1, isTaken: false },
+  { standing: 'alive', ip: '127.9.9.9', room: 1, isTaken: false },
 ])(
   'a member gets in only from an allowed address, and a new one only while there is room: %j',
   ({ standing, ip = addressOf('x').ip, room, reason, isTaken }) => {
-    const allowedCidrs = [['10.0.0.0', 8] as const];
-    const scene = new Scene({ allowedCidrs, membersMax: 4, gossipToTheDeadMs: 1 });
-    if (standing !== 'new') scene.meet('x');
-    if (standing === 'left' || standing === 'forgotten') scene.make('x', 'left');
-    if (standing === 'forgotten') scene.advance(5_000);
+    const allowedCidrs = [['127.0.0.0', 8] as const];
+    const harness = Harness.withPeers({ allowedCidrs, membersMax: 4, gossipToTheDeadMs: 1 });
+    if (standing !== 'new') harness.meet('x');
+    if (standing === 'left' || standing === 'forgotten') harness.make('x', 'left');
+    if (standing === 'forgotten') harness.advance(5_000);
     const isNew = standing === 'new' || standing === 'forgotten';
-    scene.meet(...crowd((isNew ? 3 : 2) - room));
-    scene.hear(alive('x', { incarnation: 2, address: { ip, port: 7946 } }));
-    expect(scene.drops).toEqual(reason === undefined ? {} : { [reason]: 1 });
-    expect(scene.notes('raise membersMax')).toHaveLength(Number(reason === 'overload'));
-    expect(scene.member('x')?.incarnation === 2).toBe(isTaken);
+    harness.meet(...crowd((isNew ? 3 : 2) - room));
+    harness.hear('w', aliveWith('x', { incarnation: 2, address: { ip, port: 7946 } }));
+    expect(harness.drops).toEqual(reason === undefined ? {} : { [reason]: 1 });
+    expect(harness.notes('raise membersMax')).toHaveLength(Number(reason === 'overload'));
+    expect(harness.member('x')?.incarnation === 2).toBe(isTaken);
   },
 );
 
@@ -150,9 +151,11 @@ it.each([
 ] as const)(
   'a node of a Consul pool refuses a join only if another live member is in another datacenter: %j',
   ({ name, dc, state, join, isRefused }) => {
-    const scene = new Scene({ consulPool: { datacenter: 'east', segment: '' } });
+    const harness = Harness.withPeers({ consulPool: { datacenter: 'east', segment: '' } });
     const meta = codec.encodeTags(new Map(Object.entries({ role: 'node', dc })));
-    scene.merge(stateOf([entryOf({ ...alive(name), meta }, state), entryOf(alive('x'))], { join }));
-    expect(scene.status('x')).toBe(isRefused ? undefined : 'alive');
+    harness.merge(
+      stateOf([entryOf({ ...alive(name), meta }, state), entryOf(alive('x'))], { join }),
+    );
+    expect(harness.status('x')).toBe(isRefused ? undefined : 'alive');
   },
 );

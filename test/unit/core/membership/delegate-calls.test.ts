@@ -8,22 +8,23 @@ import {
 import {
   addressOf,
   alive,
+  aliveWith,
   crowd,
   entryOf,
   stateOf,
-} from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 const timeoutMs = 300;
 
-function sceneWith(delegate: 'alive' | 'merge', acceptOnTimeout: boolean): Scene {
+function harnessWith(delegate: 'alive' | 'merge', acceptOnTimeout: boolean): Harness {
   const asks = { alive: delegate === 'alive', merge: delegate === 'merge' };
-  return new Scene({ consults: { ...asks, timeoutMs, acceptOnTimeout } });
+  return Harness.withPeers({ consults: { ...asks, timeoutMs, acceptOnTimeout } });
 }
 
-function decide(scene: Scene, consult: number, accept: boolean): void {
+function decide(harness: Harness, consult: number, accept: boolean): void {
   const verdict = accept ? { accept } : { accept, reason: 'not wanted' };
-  scene.input({ kind: 'verdict', consult, verdict });
+  harness.input({ kind: 'verdict', consult, verdict });
 }
 
 const usual = addressOf('x');
@@ -40,14 +41,17 @@ it.each([
 ] as const)(
   'the delegate is asked about a known member only if it returns, moves or has other tags: %j',
   ({ standing, said, isOwn, isAsked }) => {
-    const scene = sceneWith('alive', false);
-    scene.hear(alive('x', { role: 'web' }));
-    decide(scene, scene.outputs('consult')[0]?.id ?? 0, true);
-    scene.make('x', standing);
-    scene.clear();
-    scene.hear(alive(isOwn ? 'a' : 'x', { role: 'web', address: usual, ...said, incarnation: 2 }));
-    expect(scene.outputs('consult')).toHaveLength(Number(isAsked));
-    expect(scene.member('x')?.incarnation).toBe(isAsked || isOwn ? 1 : 2);
+    const harness = harnessWith('alive', false);
+    harness.hear('w', aliveWith('x', { role: 'web' }));
+    decide(harness, harness.outputsOf('consult')[0]?.id ?? 0, true);
+    harness.make('x', standing);
+    harness.clear();
+    harness.hear(
+      'w',
+      aliveWith(isOwn ? 'a' : 'x', { role: 'web', address: usual, ...said, incarnation: 2 }),
+    );
+    expect(harness.outputsOf('consult')).toHaveLength(Number(isAsked));
+    expect(harness.member('x')?.incarnation).toBe(isAsked || isOwn ? 1 : 2);
   },
 );
 
@@ -62,21 +66,23 @@ it.each([
 ])(
   'a join waits for the verdict of the delegate, and the default applies after the timeout: %j',
   ({ join = true, accept, byDefault, afterMs, isLate = false, isMerged }) => {
-    const scene = sceneWith('merge', byDefault);
+    const harness = harnessWith('merge', byDefault);
     const broken = { ...entryOf(alive('z')), address: new Uint8Array(3) };
-    scene.merge(stateOf([entryOf(alive('x')), entryOf(alive('y'), 'left'), broken], { join }));
+    harness.merge(stateOf([entryOf(alive('x')), entryOf(alive('y'), 'left'), broken], { join }));
     const consultation = { kind: 'merge', candidates: [{ name: 'x', ...usual }] };
-    const calls = scene.outputs('consult');
-    expect(calls).toMatchObject(join ? [{ consultation, deadlineAt: scene.now + timeoutMs }] : []);
-    expect(scene.status('x')).toBe(join ? undefined : 'alive');
-    scene.advance(afterMs);
+    const calls = harness.outputsOf('consult');
+    expect(calls).toMatchObject(
+      join ? [{ consultation, deadlineAt: harness.now + timeoutMs }] : [],
+    );
+    expect(harness.status('x')).toBe(join ? undefined : 'alive');
+    harness.advance(afterMs);
     for (const { id } of calls) {
-      decide(scene, id, accept);
-      decide(scene, id, !accept);
+      decide(harness, id, accept);
+      decide(harness, id, !accept);
     }
-    scene.advance(timeoutMs);
-    expect(scene.member('x') !== undefined).toBe(isMerged);
-    expect(scene.notes('no verdict in time')).toHaveLength(Number(isLate));
+    harness.advance(timeoutMs);
+    expect(harness.member('x') !== undefined).toBe(isMerged);
+    expect(harness.notes('no verdict in time')).toHaveLength(Number(isLate));
   },
 );
 
@@ -88,7 +94,7 @@ it.each([
 ])(
   'the default decides while too many calls, or too many bytes, wait for the delegate: %j',
   ({ isBySize, byDefault }) => {
-    const scene = sceneWith('merge', byDefault);
+    const harness = harnessWith('merge', byDefault);
     const room = isBySize ? 4 : delegateCallsMax;
     // A member counts as 1 KiB. The members are gone, so that a merge has no work.
     const gone = entryOf(alive('y'), 'left');
@@ -98,14 +104,14 @@ it.each([
     );
     const state = { ...stateOf(nodes, { join: true }), userState: new Uint8Array(0) };
     for (const name of crowd(2)) {
-      scene.clear();
-      for (let call = 0; call < room; call += 1) scene.merge(state);
-      expect(scene.notes('too many calls')).toEqual([]);
-      scene.merge(stateOf([entryOf(alive(name)), gone], { join: true }));
-      expect(scene.outputs('consult')).toHaveLength(room);
-      expect(scene.notes('too many calls')).toHaveLength(name === 'm1' ? 1 : 0);
-      expect(scene.status(name)).toBe(byDefault ? 'alive' : undefined);
-      for (const { id } of scene.outputs('consult')) decide(scene, id, false);
+      harness.clear();
+      for (let call = 0; call < room; call += 1) harness.merge(state);
+      expect(harness.notes('too many calls')).toEqual([]);
+      harness.merge(stateOf([entryOf(alive(name)), gone], { join: true }));
+      expect(harness.outputsOf('consult')).toHaveLength(room);
+      expect(harness.notes('too many calls')).toHaveLength(name === 'm1' ? 1 : 0);
+      expect(harness.status(name)).toBe(byDefault ? 'alive' : undefined);
+      for (const { id } of harness.outputsOf('consult')) decide(harness, id, false);
     }
   },
 );

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../../../src/core/membership/delegate-request.ts';
 import type { Output } from '../../../../src/core/output.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const consults = { merge: true, alive: true, timeoutMs: 1000, acceptOnTimeout: false };
 const accept: Verdict = { accept: true };
@@ -100,13 +101,13 @@ describe('the merge delegate', () => {
   // Go: TestSerf_Join_Cancel, TestMemberlist_Join_Cancel
   it('can veto a join of this node, which then fails with its reason', () => {
     const node = new Harness({ consults: onlyMerge });
-    const id = node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
+    const call = node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
     const exchange = node.exchanges()[0]?.exchange ?? 0;
     node.input({ kind: 'exchange-replied', exchange, message: remote() });
-    expect(node.result(id)).toBeUndefined();
+    expect(call.result).toBeUndefined();
     expect(asked(node)[0]?.consultation).toMatchObject({ candidates: [{ name: 'b' }] });
     settle(node, refuse);
-    expect(node.result(id)).toMatchObject({
+    expect(call.result).toMatchObject({
       ok: true,
       value: { joined: [], failures: [{ reason: 'vetoed', text: 'not one of us' }] },
     });

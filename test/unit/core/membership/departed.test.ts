@@ -5,12 +5,13 @@ import { recentIntentsMax } from '../../../../src/core/membership/recent-intents
 import {
   addressOf,
   alive,
+  aliveWith,
   crowd,
   dead,
   entryOf,
   stateOf,
-} from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 it.each([
   { standing: 'alive', isLeavingItself: false },
@@ -24,14 +25,16 @@ it.each([
 ] as const)(
   'a node repeats the leave intent only to a member that stays leaving, so that it can refute: %j',
   ({ standing, isLeavingItself }) => {
-    const scene = new Scene({ reapIntervalMs: 3_000 }).meet('b', 'x');
-    scene.make('x', standing);
-    scene.advance(2_999);
-    if (isLeavingItself) scene.command({ kind: 'leave' });
-    scene.clear();
-    scene.advance(1);
+    const harness = Harness.withPeers({ reapIntervalMs: 3_000 }).meet('b', 'x');
+    harness.make('x', standing);
+    harness.advance(2_999);
+    if (isLeavingItself) harness.command({ kind: 'leave' });
+    harness.clear();
+    harness.advance(1);
     const question = { to: addressOf('x'), node: 'x', time: 1, prune: false };
-    const asked = scene.sent('leave-intent').filter(({ node, to }) => to.ip === addressOf(node).ip);
+    const asked = harness
+      .sends('leave-intent')
+      .filter(({ node, to }) => to.ip === addressOf(node).ip);
     expect(asked).toMatchObject(standing === 'leaving' ? [question] : []);
   },
 );
@@ -47,16 +50,16 @@ it.each([
 ] as const)(
   'an intent that arrives before its member is applied unless it has expired: %j',
   ({ afterMs, isLeave, status, statusTime }) => {
-    const scene = new Scene({ reapIntervalMs: 1_000, recentIntentTimeoutMs: 3_000 });
-    scene.hear({
+    const harness = Harness.withPeers({ reapIntervalMs: 1_000, recentIntentTimeoutMs: 3_000 });
+    harness.hear('w', {
       kind: isLeave ? 'leave-intent' : 'join-intent',
       node: 'x',
       time: 7,
       prune: false,
     });
-    scene.advance(afterMs);
-    scene.meet('x');
-    expect(scene.member('x')).toMatchObject({ status, statusTime });
+    harness.advance(afterMs);
+    harness.meet('x');
+    expect(harness.member('x')).toMatchObject({ status, statusTime });
   },
 );
 
@@ -68,14 +71,14 @@ it.each([
 ])(
   'a full store of intents drops the oldest for gossip, and takes none from a push/pull: %j',
   ({ isGossip, room, kept }) => {
-    const scene = new Scene();
+    const harness = Harness.withPeers();
     const names = crowd(recentIntentsMax - room);
-    scene.merge(stateOf([], { statusTimes: new Map(names.map((name) => [name, 1])) }));
-    scene.hear({ kind: 'join-intent', node: 'm1', time: 2 });
-    if (isGossip) scene.hear({ kind: 'join-intent', node: 'x', time: 3 });
-    else scene.merge(stateOf([], { statusTimes: new Map([['x', 3]]) }));
-    scene.meet('m1', 'm2', 'm3', 'x');
-    const times = ['m1', 'm2', 'm3', 'x'].map((name) => scene.member(name)?.statusTime);
+    harness.merge(stateOf([], { statusTimes: new Map(names.map((name) => [name, 1])) }));
+    harness.hear('w', { kind: 'join-intent', node: 'm1', time: 2 });
+    if (isGossip) harness.hear('w', { kind: 'join-intent', node: 'x', time: 3 });
+    else harness.merge(stateOf([], { statusTimes: new Map([['x', 3]]) }));
+    harness.meet('m1', 'm2', 'm3', 'x');
+    const times = ['m1', 'm2', 'm3', 'x'].map((name) => harness.member(name)?.statusTime);
     expect(times).toEqual(kept);
   },
 );
@@ -115,26 +118,30 @@ it.each([
     status,
     pings = 1,
   }) => {
-    const scene = new Scene({ gossipToTheDeadMs: 1_000, reconnectIntervalMs: 1e6 }).meet('b', 'x');
-    scene.hear(alive('x', { incarnation: 3 }));
-    if (standing === 'left') scene.hear({ kind: 'leave-intent', node: 'x', time: 1, prune: false });
-    scene.hear(dead('x', 3, 'x'));
-    if (isForgotten) scene.advance(6_000);
-    expect(scene.member('x')?.nodeState).toBe(isForgotten ? 'unknown' : 'left');
+    const harness = Harness.withPeers({ gossipToTheDeadMs: 1_000, reconnectIntervalMs: 1e6 }).meet(
+      'b',
+      'x',
+    );
+    harness.hear('w', alive('x', 3));
+    if (standing === 'left')
+      harness.hear('w', { kind: 'leave-intent', node: 'x', time: 1, prune: false });
+    harness.hear('w', dead('x', 3, 'x'));
+    if (isForgotten) harness.advance(6_000);
+    expect(harness.member('x')?.nodeState).toBe(isForgotten ? 'unknown' : 'left');
     const address = addressOf(isElsewhere ? 'y' : 'x');
-    scene.host('x', isRunning ? 'answers' : 'refuses', address);
-    scene.clear();
-    const said = alive('x', { incarnation, address });
-    scene.merge(stateOf([entryOf(said)]));
-    expect(scene.status('x')).toBe(status);
+    harness.peers.host('x', isRunning ? 'answers' : 'refuses', address);
+    harness.clear();
+    const said = aliveWith('x', { incarnation, address });
+    harness.merge(stateOf([entryOf(said)]));
+    expect(harness.status('x')).toBe(status);
     if (status !== 'left') return;
     for (const gapMs of gapsMs) {
-      scene.advance(gapMs);
-      scene.hear(said);
+      harness.advance(gapMs);
+      harness.hear('w', said);
     }
-    scene.advance(10);
-    expect(scene.sent('ping', address)).toHaveLength(pings);
-    const told = scene.sent('dead', address).map((each) => [each.node, each.incarnation]);
+    harness.advance(10);
+    expect(harness.sends('ping', address)).toHaveLength(pings);
+    const told = harness.sends('dead', address).map((each) => [each.node, each.incarnation]);
     expect(told).toEqual(Array.from({ length: isRunning ? pings : 0 }, () => ['x', 3]));
   },
 );
@@ -147,22 +154,23 @@ it.each([
 ])(
   'a tombstone ends with the return or the removal of its member: %j',
   ({ isPruned, isForgotten }) => {
-    const scene = new Scene({ gossipToTheDeadMs: 1_000 }).meet('b', 'x');
+    const harness = Harness.withPeers({ gossipToTheDeadMs: 1_000 }).meet('b', 'x');
     const leave = (incarnation: number, time: number): void =>
-      scene.hear(
+      void harness.hear(
+        'w',
         { kind: 'leave-intent', node: 'x', time, prune: false },
         dead('x', incarnation, 'x'),
       );
     leave(5, 1);
-    scene.advance(6_000);
-    if (isPruned) scene.command({ kind: 'force-leave', name: 'x', prune: true });
+    harness.advance(6_000);
+    if (isPruned) harness.command({ kind: 'force-leave', name: 'x', prune: true });
     const incarnation = isPruned ? 1 : 8;
-    scene.hear(alive('x', { incarnation }));
+    harness.hear('w', alive('x', incarnation));
     leave(incarnation, 9);
-    if (isForgotten) scene.advance(6_000);
-    scene.hear(alive('x', { incarnation, address: addressOf('y') }));
-    expect(scene.status('x')).toBe('left');
-    scene.hear(alive('x', { incarnation: incarnation + 1 }));
-    expect(scene.status('x')).toBe('alive');
+    if (isForgotten) harness.advance(6_000);
+    harness.hear('w', aliveWith('x', { incarnation, address: addressOf('y') }));
+    expect(harness.status('x')).toBe('left');
+    harness.hear('w', alive('x', incarnation + 1));
+    expect(harness.status('x')).toBe('alive');
   },
 );

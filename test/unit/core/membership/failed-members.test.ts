@@ -3,23 +3,23 @@
 import { expect, it } from 'vitest';
 import { pendingMax } from '../../../../src/core/membership/failed-members.ts';
 import { longGoneMs } from '../../../../src/model/members/long-gone.ts';
-import { addressOf, alive, crowd } from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+import { addressOf, alive, aliveWith, crowd } from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 /** Only the reconnects contact a failed member. */
 const quiet = { gossipToTheDeadMs: 0, reconnectIntervalMs: 1_000 };
 
-function fail(scene: Scene, names: readonly string[]): void {
+function fail(harness: Harness, names: readonly string[]): void {
   for (const name of names) {
-    scene.kill(name);
-    scene.advance(1);
+    harness.kill(name);
+    harness.advance(1);
   }
-  scene.clear();
+  harness.clear();
 }
 
-function attempts(scene: Scene, name: string): number {
+function attempts(harness: Harness, name: string): number {
   const address = addressOf(name);
-  return scene.dialled('ping', address).length + scene.sent('ping', address).length;
+  return harness.dialled('ping', address).length + harness.sends('ping', address).length;
 }
 
 it.each([
@@ -36,22 +36,22 @@ it.each([
   'each live node makes its share of the reconnects, and prefers the latest failures: %j',
   ({ live, failed, least, most }) => {
     const names = crowd(failed, 'x');
-    const scene = new Scene(quiet).meet(...crowd(live - 1), ...names, 'y');
-    scene.make('y', 'left');
-    fail(scene, names);
-    scene.advance(500);
+    const harness = Harness.withPeers(quiet).meet(...crowd(live - 1), ...names, 'y');
+    harness.make('y', 'left');
+    fail(harness, names);
+    harness.advance(500);
     const rounds = 60;
     const totals = names.map(() => 0);
     for (let round = 0; round < rounds; round += 1) {
-      scene.clear();
-      scene.advance(1_000);
-      const tried = names.map((name) => attempts(scene, name));
+      harness.clear();
+      harness.advance(1_000);
+      const tried = names.map((name) => attempts(harness, name));
       for (const [index, count] of tried.entries()) totals[index] = Number(totals[index]) + count;
       const sum = tried.reduce((one, other) => one + other);
       expect(sum).toBeLessThanOrEqual(most);
       expect(sum).toBeGreaterThanOrEqual(least);
-      expect(scene.dialled('ping')).toHaveLength(Math.min(1, sum));
-      expect(attempts(scene, 'y')).toBe(0);
+      expect(harness.dialled('ping')).toHaveLength(Math.min(1, sum));
+      expect(attempts(harness, 'y')).toBe(0);
     }
     expect(Math.min(...totals)).toBeGreaterThan(0);
     expect(Math.min(...totals.slice(-4))).toBeGreaterThanOrEqual(live === 1 ? rounds : 1);
@@ -76,22 +76,22 @@ it.each([
   ({ isLongGone, replacement, holder, isByUdp }) => {
     const reconnectIntervalMs = isLongGone ? longGoneMs / 3 : 1_000;
     const timing = { reconnectIntervalMs, probeIntervalMs: 100_000, reapIntervalMs: 1e7 };
-    const scene = new Scene({ ...quiet, ...timing }).meet('x');
-    fail(scene, ['x']);
-    if (replacement === 'a new member') scene.meet('b');
+    const harness = Harness.withPeers({ ...quiet, ...timing }).meet('x');
+    fail(harness, ['x']);
+    if (replacement === 'a new member') harness.meet('b');
     else if (replacement !== 'none') {
-      scene.host('stranger', 'answers', addressOf('x'));
-      scene.reply = () => replacement;
+      harness.peers.host('stranger', 'answers', addressOf('x'));
+      harness.peers.reply = () => replacement;
     }
-    scene.advance(3.5 * reconnectIntervalMs);
-    scene.reply = () => 'closed';
-    scene.host(holder, 'answers', addressOf('x'));
-    scene.clear();
-    scene.advance(100 * reconnectIntervalMs, () => attempts(scene, 'x') > 0);
-    scene.advance(10);
-    expect(scene.dialled('ping')).toHaveLength(isByUdp ? 0 : 1);
-    expect(scene.dialled('push-pull', addressOf('x'))).toHaveLength(holder === 'x' ? 1 : 0);
-    expect(scene.notes('trying to reconnect')).toHaveLength(isLongGone ? 0 : 1);
+    harness.advance(3.5 * reconnectIntervalMs);
+    harness.peers.reply = () => 'closed';
+    harness.peers.host(holder, 'answers', addressOf('x'));
+    harness.clear();
+    harness.advance(100 * reconnectIntervalMs, () => attempts(harness, 'x') > 0);
+    harness.advance(10);
+    expect(harness.dialled('ping')).toHaveLength(isByUdp ? 0 : 1);
+    expect(harness.dialled('push-pull', addressOf('x'))).toHaveLength(holder === 'x' ? 1 : 0);
+    expect(harness.notes('trying to reconnect')).toHaveLength(isLongGone ? 0 : 1);
   },
 );
 
@@ -103,22 +103,22 @@ it.each([
 ])(
   'a member that answered only over TCP is looked for over TCP, until it is removed: %j',
   ({ isTcpOnly, isRemoved, dials }) => {
-    const scene = new Scene(quiet).meet('x', 'y');
-    if (isTcpOnly) scene.host('x', 'only-tcp');
-    scene.advance(6_000);
-    fail(scene, ['x']);
+    const harness = Harness.withPeers(quiet).meet('x', 'y');
+    if (isTcpOnly) harness.peers.host('x', 'only-tcp');
+    harness.advance(6_000);
+    fail(harness, ['x']);
     if (isRemoved) {
-      scene.command({ kind: 'force-leave', name: 'x', prune: true });
-      scene.hear(alive('x', { incarnation: 2 }));
-      scene.kill('x', 2);
-      scene.advance(1);
+      harness.command({ kind: 'force-leave', name: 'x', prune: true });
+      harness.hear('w', alive('x', 2));
+      harness.kill('x', 2);
+      harness.advance(1);
     }
-    fail(scene, ['y']);
-    scene.advance(2_000);
-    scene.clear();
-    scene.advance(1_000);
-    expect(attempts(scene, 'x')).toBe(1);
-    expect(scene.dialled('ping', addressOf('x'))).toHaveLength(dials);
+    fail(harness, ['y']);
+    harness.advance(2_000);
+    harness.clear();
+    harness.advance(1_000);
+    expect(attempts(harness, 'x')).toBe(1);
+    expect(harness.dialled('ping', addressOf('x'))).toHaveLength(dials);
   },
 );
 
@@ -126,14 +126,14 @@ it.each([1, 2, 5, 12])(
   'a node does not look for one of %i failed members at the address of a live one',
   (failed) => {
     const names = crowd(failed, 'x');
-    const scene = new Scene(quiet).meet(...names);
-    fail(scene, names);
-    scene.host('b', 'answers', addressOf('x1'));
-    scene.hear(alive('b', { address: addressOf('x1') }));
-    scene.clear();
-    scene.advance(20_000);
-    expect(scene.dialled('ping', addressOf('x1'))).toEqual([]);
-    expect(scene.sent('ping').filter(({ node }) => node === 'x1')).toEqual([]);
+    const harness = Harness.withPeers(quiet).meet(...names);
+    fail(harness, names);
+    harness.peers.host('b', 'answers', addressOf('x1'));
+    harness.hear('w', aliveWith('b', { address: addressOf('x1') }));
+    harness.clear();
+    harness.advance(20_000);
+    expect(harness.dialled('ping', addressOf('x1'))).toEqual([]);
+    expect(harness.sends('ping').filter(({ node }) => node === 'x1')).toEqual([]);
   },
 );
 
@@ -147,26 +147,27 @@ it.each([
 ])(
   'a member that was just declared failed gets gossip only if it answers, once for each ping: %j',
   ({ pings, acks, gossips }) => {
-    const scene = new Scene({ probeIntervalMs: 1e7 }).meet('x');
-    fail(scene, ['x']);
-    scene.advance(5_000, () => scene.sent('ping').length === pings);
-    expect(scene.sent('dead')).toEqual([]);
-    for (const { sequence } of scene.sent('ping')) {
-      for (let ack = 0; ack < acks; ack += 1) scene.hear({ kind: 'ack', sequence, payload: null });
+    const harness = Harness.withPeers({ probeIntervalMs: 1e7 }).meet('x');
+    fail(harness, ['x']);
+    harness.advance(5_000, () => harness.sends('ping').length === pings);
+    expect(harness.sends('dead')).toEqual([]);
+    for (const { sequence } of harness.sends('ping')) {
+      for (let ack = 0; ack < acks; ack += 1)
+        harness.hear('w', { kind: 'ack', sequence, payload: null });
     }
-    expect(scene.sent('dead', addressOf('x'))).toHaveLength(gossips);
+    expect(harness.sends('dead', addressOf('x'))).toHaveLength(gossips);
   },
 );
 
 it('a node awaits the acks of its latest pings to failed members, and forgets earlier ones', () => {
   const names = crowd(16, 'x');
-  const scene = new Scene(quiet).meet(...names);
-  fail(scene, names);
-  scene.clear();
-  scene.advance(20_000);
+  const harness = Harness.withPeers(quiet).meet(...names);
+  fail(harness, names);
+  harness.clear();
+  harness.advance(20_000);
   for (const age of [pendingMax + 1, pendingMax]) {
-    const sequence = scene.sent('ping').at(-age)?.sequence ?? 0;
-    scene.hear({ kind: 'ack', sequence, payload: null });
-    expect(scene.dialled('push-pull')).toHaveLength(pendingMax + 1 - age);
+    const sequence = harness.sends('ping').at(-age)?.sequence ?? 0;
+    harness.hear('w', { kind: 'ack', sequence, payload: null });
+    expect(harness.dialled('push-pull')).toHaveLength(pendingMax + 1 - age);
   }
 });

@@ -1,6 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const join = (node: string, time: number) => ({ kind: 'join-intent', node, time }) as const;
 const leave = (node: string, time: number, prune = false) =>
@@ -12,9 +13,9 @@ describe('a join intent', () => {
   it('about an unknown member is kept and passed on once', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', join('x', 10));
+    node.hear('b', join('x', 10));
     expect(node.engine.stats().intentQueue).toBe(1);
-    node.hearSerf('b', join('x', 10));
+    node.hear('b', join('x', 10));
     expect(node.engine.stats()).toMatchObject({ intentQueue: 1, memberTime: 11 });
     node.hear('b', alive('x'));
     expect(node.member('x')).toMatchObject({ status: 'alive', statusTime: 10 });
@@ -23,8 +24,8 @@ describe('a join intent', () => {
   it('that is not newer than the last one accepted changes nothing', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', join('b', 12));
-    node.hearSerf('b', join('b', 11));
+    node.hear('b', join('b', 12));
+    node.hear('b', join('b', 11));
     expect(node.member('b')?.statusTime).toBe(12);
     expect(node.engine.stats().intentQueue).toBe(1);
   });
@@ -32,9 +33,9 @@ describe('a join intent', () => {
   it('that is newer takes a leave back', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('b', 9));
+    node.hear('b', leave('b', 9));
     expect(node.member('b')?.status).toBe('leaving');
-    node.hearSerf('b', join('b', 10));
+    node.hear('b', join('b', 10));
     expect(node.member('b')).toMatchObject({ status: 'alive', statusTime: 10 });
     expect(node.facts('member-stayed')).toHaveLength(1);
   });
@@ -44,8 +45,8 @@ describe('a leave intent', () => {
   // Go: TestSerf_leaveIntent_bufferEarly
   it('about an unknown member is kept and passed on once, and makes it appear as leaving', () => {
     const node = new Harness();
-    node.hearSerf('b', leave('x', 10));
-    node.hearSerf('b', leave('x', 10));
+    node.hear('b', leave('x', 10));
+    node.hear('b', leave('x', 10));
     expect(node.engine.stats().intentQueue).toBe(1);
     node.hear('b', alive('x'));
     expect(node.member('x')).toMatchObject({ status: 'leaving', statusTime: 10 });
@@ -54,7 +55,7 @@ describe('a leave intent', () => {
   it('that is newer makes the member leaving and moves the clock past it', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('b', 14));
+    node.hear('b', leave('b', 14));
     expect(node.member('b')).toMatchObject({ status: 'leaving', statusTime: 14 });
     expect(node.engine.stats().memberTime).toBe(15);
   });
@@ -62,15 +63,15 @@ describe('a leave intent', () => {
   it('that is older than the last one accepted changes nothing and is not kept', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', join('b', 12));
-    node.hearSerf('b', leave('b', 10));
+    node.hear('b', join('b', 12));
+    node.hear('b', leave('b', 10));
     expect(node.member('b')?.status).toBe('alive');
   });
 
   it('followed by SWIM’s dead message makes the member left, which would otherwise be failed', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('b', leave('b', 5));
+    node.hear('b', leave('b', 5));
     node.hear('b', dead('b', 'b'), dead('c', 'c'));
     expect(node.member('b')).toMatchObject({ status: 'left', nodeState: 'left' });
     expect(node.member('c')).toMatchObject({ status: 'failed', nodeState: 'left' });
@@ -91,7 +92,7 @@ describe('a leave intent', () => {
     node.hearAndVerify('b', dead('b'));
     const failedAt = node.now;
     node.now += 1000;
-    node.hearSerf('c', leave('b', 5));
+    node.hear('c', leave('b', 5));
     expect(node.member('b')).toMatchObject({ status: 'left', goneSince: failedAt });
     expect(node.facts('member-left')[0]?.forced).toBe(true);
   });
@@ -99,18 +100,18 @@ describe('a leave intent', () => {
   it('about this node while it stays is answered with a newer join intent', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('a', 30));
+    node.hear('b', leave('a', 30));
     expect(node.member('a')?.status).toBe('alive');
     node.advance(1000);
-    expect(node.sentSerf('join-intent')[0]).toEqual(join('a', 31));
-    expect(node.sentSerf('leave-intent')).toHaveLength(0);
+    expect(node.sentOf('join-intent')[0]).toEqual(join('a', 31));
+    expect(node.sentOf('leave-intent')).toHaveLength(0);
   });
 
   it('about this node with the time of its join intent is refuted too', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const timeAfter = (time: number): number | undefined => {
-      node.hearSerf('c', leave('a', time));
+      node.hear('c', leave('a', time));
       // The refutation waits for one probe timeout.
       node.advance(500);
       return node.member('a')?.statusTime;
@@ -121,7 +122,7 @@ describe('a leave intent', () => {
   it('that a live member may have missed is sent to it again, until it objects', () => {
     const node = new Harness({ reapIntervalMs: 15_000, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('c', leave('b', 5));
+    node.hear('c', leave('b', 5));
     node.clear();
     node.advance(15_000);
     const again = node.sent.filter(({ to }) => to.ip === addressOf('b').ip);
@@ -129,20 +130,20 @@ describe('a leave intent', () => {
       kind: 'user',
       payload: codec.encodeSerf(leave('b', 5)),
     });
-    node.hearSerf('b', join('b', 6));
+    node.hear('b', join('b', 6));
     node.clear();
     node.advance(15_000);
-    expect(node.sentSerf('leave-intent')).toHaveLength(0);
+    expect(node.sentOf('leave-intent')).toHaveLength(0);
   });
 
   // Go: TestSerf_eventsLeave_avoidInfiniteLeaveRebroadcast
   it('sent twice and received out of order ends with the member left and nothing queued', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
-    node.hearSerf('b', leave('b', 6));
+    node.hear('b', leave('b', 6));
     node.hear('b', dead('b', 'b'));
-    node.hearSerf('b', leave('b', 5));
-    node.hearSerf('b', leave('b', 7));
+    node.hear('b', leave('b', 5));
+    node.hear('b', leave('b', 7));
     node.advance(60_000);
     expect(node.member('b')).toMatchObject({ status: 'left', statusTime: 7 });
     expect(node.engine.stats().intentQueue).toBe(0);
@@ -156,9 +157,9 @@ describe('a pruning intent', () => {
     node.hear('b', alive('b'), alive('c'));
     node.hearAndVerify('b', dead('b'));
     node.hear('b', dead('c'));
-    node.hearSerf('d', leave('c', 3));
-    node.hearSerf('d', leave('b', 4, true));
-    node.hearSerf('d', leave('c', 5, true));
+    node.hear('d', leave('c', 3));
+    node.hear('d', leave('b', 4, true));
+    node.hear('d', leave('c', 5, true));
     expect(node.facts('member-reaped').map(({ name }) => name)).toEqual(['b', 'c']);
     expect(node.engine.stats().members).toBe(1);
   });
@@ -169,7 +170,7 @@ describe('a pruning intent', () => {
   it('about a live member waits until the member is gone, so that no stale record remains', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('d', leave('b', 4, true));
+    node.hear('d', leave('b', 4, true));
     expect(node.member('b')?.status).toBe('leaving');
     node.hearAndVerify('b', dead('b'));
     expect(node.engine.stats().members).toBe(1);
@@ -179,8 +180,8 @@ describe('a pruning intent', () => {
   it('is dropped if the live member refutes it', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('d', leave('b', 4, true));
-    node.hearSerf('b', join('b', 5));
+    node.hear('d', leave('b', 4, true));
+    node.hear('b', join('b', 5));
     expect(node.member('b')?.status).toBe('alive');
     node.hearAndVerify('b', dead('b'));
     expect(node.member('b')?.status).toBe('failed');
@@ -191,9 +192,9 @@ describe('a Lamport time', () => {
   it('beyond the largest jump is refused and counted, and the clock stays', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', join('b', 2 ** 40));
-    node.hearSerf('b', { kind: 'leave-intent', node: 'b', time: 2n ** 63n, prune: false });
-    node.hearSerf('b', {
+    node.hear('b', join('b', 2 ** 40));
+    node.hear('b', { kind: 'leave-intent', node: 'b', time: 2n ** 63n, prune: false });
+    node.hear('b', {
       kind: 'user-event',
       time: 2n ** 64n - 1n,
       name: 'x',
@@ -211,7 +212,7 @@ describe('a returning member', () => {
   it('that had left is alive again, with its status time kept', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('b', 5));
+    node.hear('b', leave('b', 5));
     node.hear('b', dead('b', 'b'));
     node.hear('b', alive('b', 2));
     expect(node.member('b')).toMatchObject({ status: 'alive', statusTime: 5 });
@@ -229,7 +230,7 @@ describe('the reaper', () => {
     });
     node.hear('b', alive('b'), alive('c'));
     node.hearAndVerify('b', dead('b'));
-    node.hearSerf('c', leave('c', 3));
+    node.hear('c', leave('c', 3));
     node.hear('c', dead('c', 'c'));
     node.advance(59_000);
     expect(node.facts('member-reaped')).toHaveLength(0);
@@ -258,7 +259,7 @@ describe('reconnecting', () => {
     expect(node.exchanges().slice(1)).toMatchObject([
       { to: { ip: '127.0.0.2' }, request: { join: true } },
     ]);
-    node.hearSerf('c', leave('b', 5));
+    node.hear('c', leave('b', 5));
     node.clear();
     node.advance(120_000);
     expect(node.exchanges()).toHaveLength(0);
@@ -285,13 +286,13 @@ describe('a status time of this node that only other members know', () => {
     node.pushPullReply(state(serfState(new Map([['a', 5]]))));
     expect(node.member('a')).toMatchObject({ status: 'alive', statusTime: 9 });
     node.advance(1000);
-    expect(node.sentSerf('join-intent')[0]).toEqual(join('a', 9));
+    expect(node.sentOf('join-intent')[0]).toEqual(join('a', 9));
   });
 
   it('is not handed on for a member that is leaving, since receivers take it for a join', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', leave('b', 5));
+    node.hear('b', leave('b', 5));
     const decoded = codec.decodeSerf(node.pushPullReply(state(serfState(new Map()))).userState);
     const times = decoded.ok && decoded.value.kind === 'serf-state' && decoded.value.statusTimes;
     expect(times && [...times.keys()]).toEqual(['a']);
@@ -302,7 +303,7 @@ it('a state names a changing part of many old leaves, and each recent one', () =
   const node = new Harness();
   const comeAndGo = (name: string): void => {
     node.hear('c', { ...alive('b'), node: name }, dead(name, name));
-    node.hearSerf('c', leave(name, 5));
+    node.hear('c', leave(name, 5));
   };
   for (let at = 0; at < 1_100; at += 1) comeAndGo(`pod-${at}`);
   node.advance(600_000);
@@ -332,7 +333,7 @@ it('a state names a changing part of many old leaves, and each recent one', () =
 
 it('the departed members in an older node’s state displace no intent that came by gossip', () => {
   const node = new Harness();
-  node.hearSerf('c', leave('b', 5));
+  node.hear('c', leave('b', 5));
   const leftMembers = Array.from({ length: 5_000 }, (_, at) => `pod-${at}`);
   const clocks = { time: 9, eventTime: 1, queryTime: 1 };
   const userState = codec.encodeSerf({

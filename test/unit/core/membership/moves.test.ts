@@ -12,27 +12,28 @@ import { cases } from '../../../support/runner/cases.ts';
 import {
   addressOf,
   alive,
+  aliveWith,
   crowd,
   entryOf,
   stateOf,
   tagsOf,
-} from '../../../support/engine/scene-messages.ts';
-import type { Claim } from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import type { Claim } from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 /** No probe, gossip or reconnect contacts an old address. */
 const quiet = { gossipToTheDeadMs: 1e7, gossipNodes: 0, reconnectIntervalMs: 1e7 };
 const unprobed = { ...quiet, probeIntervalMs: 1e7 };
 
 const movedTo = (name: string) => ({ ...addressOf(name), port: 8000 });
-const hasMoved = (scene: Scene, name: string): boolean => scene.member(name)?.port === 8000;
-const checks = (scene: Scene, name: string) => scene.dialled('ping', addressOf(name));
+const hasMoved = (harness: Harness, name: string): boolean => harness.member(name)?.port === 8000;
+const checks = (harness: Harness, name: string) => harness.dialled('ping', addressOf(name));
 
-function claim(scene: Scene, name: string, said: Claim = {}, isByState = false): void {
-  scene.host(name, 'answers', movedTo(name));
-  const message = alive(name, { incarnation: 2, ...said, address: movedTo(name) });
-  if (isByState) scene.merge(stateOf([entryOf(message)]));
-  else scene.hear(message);
+function claim(harness: Harness, name: string, said: Claim = {}, isByState = false): void {
+  harness.peers.host(name, 'answers', movedTo(name));
+  const message = aliveWith(name, { incarnation: 2, ...said, address: movedTo(name) });
+  if (isByState) harness.merge(stateOf([entryOf(message)]));
+  else harness.hear('w', message);
 }
 
 it.each([
@@ -48,33 +49,33 @@ it.each([
 ] as const)(
   'a process that answers keeps its name, and is asked at most once in five seconds: %j',
   ({ standing, isByState, againAfterMs, count }) => {
-    const scene = new Scene(unprobed).meet('x', 'y');
-    scene.make('x', standing);
-    scene.host('x', 'answers');
-    scene.advance(1);
-    scene.clear();
-    const claimedAt = scene.now;
-    claim(scene, 'x', {}, isByState);
-    claim(scene, 'y');
-    scene.advance(1_000, () => scene.facts('name-conflicted').some(({ name }) => name === 'x'));
+    const harness = Harness.withPeers(unprobed).meet('x', 'y');
+    harness.make('x', standing);
+    harness.peers.host('x', 'answers');
+    harness.advance(1);
+    harness.clear();
+    const claimedAt = harness.now;
+    claim(harness, 'x', {}, isByState);
+    claim(harness, 'y');
+    harness.advance(1_000, () => harness.facts('name-conflicted').some(({ name }) => name === 'x'));
     // By gossip, the news of the old process's death is often close behind.
-    expect(checks(scene, 'x')).toMatchObject([
+    expect(checks(harness, 'x')).toMatchObject([
       { at: claimedAt + (isByState ? 0 : deadMessageDelayMs) },
     ]);
-    scene.advance(againAfterMs);
-    claim(scene, 'x');
-    scene.advance(1_000);
-    expect(checks(scene, 'x')).toHaveLength(count);
+    harness.advance(againAfterMs);
+    claim(harness, 'x');
+    harness.advance(1_000);
+    expect(checks(harness, 'x')).toHaveLength(count);
     const conflict = { existing: addressOf('x'), other: movedTo('x') };
-    const conflicts = scene.facts('name-conflicted').filter(({ name }) => name === 'x');
+    const conflicts = harness.facts('name-conflicted').filter(({ name }) => name === 'x');
     expect(conflicts).toMatchObject([conflict, conflict]);
-    expect(scene.notes('uses a known name')).toHaveLength(2);
-    expect(scene.member('x')).toMatchObject({ ...addressOf('x'), status: standing });
-    expect(scene.dialled('ping', movedTo('x'))).toEqual([]);
+    expect(harness.notes('uses a known name')).toHaveLength(2);
+    expect(harness.member('x')).toMatchObject({ ...addressOf('x'), status: standing });
+    expect(harness.dialled('ping', movedTo('x'))).toEqual([]);
     // A ping carries the queued gossip, which must not spread the claim.
     const source = { sourceAddress: new Uint8Array(0), sourcePort: 0, sourceNode: 'w' };
-    scene.hear({ kind: 'ping', node: 'a', sequence: 1, ...source });
-    expect(scene.sent('alive').filter(({ port }) => port === 8000)).toEqual([]);
+    harness.hear('w', { kind: 'ping', node: 'a', sequence: 1, ...source });
+    expect(harness.sends('alive').filter(({ port }) => port === 8000)).toEqual([]);
   },
 );
 
@@ -90,28 +91,28 @@ const restarts = fc.record({
 it('the name of a dead process moves to the newest claim within the shortest suspicion timeout', async () => {
   const property = fc.property(restarts, (drawn) => {
     const { standing, mode, incarnations, gapMs, tethers, seed } = drawn;
-    const scene = new Scene({ ...quiet, tethers }, seed).meet('x', ...crowd(8));
-    scene.make('x', standing);
-    scene.host('x', mode);
-    scene.advance(1);
+    const harness = Harness.withPeers({ ...quiet, tethers }, seed).meet('x', ...crowd(8));
+    harness.make('x', standing);
+    harness.peers.host('x', mode);
+    harness.advance(1);
     let newest = { incarnation: 1, role: '' };
     for (const [index, incarnation] of incarnations.entries()) {
-      if (index > 0) scene.advance(gapMs);
-      if (hasMoved(scene, 'x')) break;
+      if (index > 0) harness.advance(gapMs);
+      if (hasMoved(harness, 'x')) break;
       const said = { incarnation, role: `role ${index}` };
-      claim(scene, 'x', said);
+      claim(harness, 'x', said);
       if (incarnation >= newest.incarnation) newest = said;
     }
-    scene.advance(deadMessageDelayMs + (standing === 'failed' ? 500 : 5_600));
-    expect(hasMoved(scene, 'x')).toBe(newest.incarnation > 1);
-    expect(scene.facts('name-conflicted')).toEqual([]);
+    harness.advance(deadMessageDelayMs + (standing === 'failed' ? 500 : 5_600));
+    expect(hasMoved(harness, 'x')).toBe(newest.incarnation > 1);
+    expect(harness.facts('name-conflicted')).toEqual([]);
     // If nothing shows that the member has restarted or died, its suspicion takes the usual time.
     const isKnownDead = standing === 'failed' || (mode === 'refuses' && tethers);
     if (newest.incarnation === 1 && isKnownDead) return;
-    expect(scene.status('x')).toBe(newest.incarnation === 1 ? 'suspect' : 'alive');
+    expect(harness.status('x')).toBe(newest.incarnation === 1 ? 'suspect' : 'alive');
     if (newest.incarnation === 1) return;
-    expect(scene.member('x')).toMatchObject({ tags: tagsOf(newest.role) });
-    expect(scene.facts('member-failed')).toHaveLength(1);
+    expect(harness.member('x')).toMatchObject({ tags: tagsOf(newest.role) });
+    expect(harness.facts('member-failed')).toHaveLength(1);
   });
   await fc.assert(property, { numRuns: cases(1_500) });
 });
@@ -130,16 +131,16 @@ it.each([
 ] as const)(
   'a name moves without a check if its process has left, has just died, or failed long ago: %j',
   ({ news, deadNodeReclaimMs, afterMs, moves, dials }) => {
-    const scene = new Scene({ ...unprobed, deadNodeReclaimMs }).meet('x');
-    if (news === 'left' || news === 'failed') scene.make('x', news);
-    scene.advance(afterMs);
-    scene.clear();
-    claim(scene, 'x', { incarnation: 3 });
-    if (news === 'refutes next') scene.hear(alive('x', { incarnation: 2 }));
-    if (news.endsWith('next')) scene.kill('x', news === 'dies next' ? 1 : 2);
-    expect(hasMoved(scene, 'x')).toBe(moves);
-    scene.advance(1_000);
-    expect(checks(scene, 'x')).toHaveLength(dials);
+    const harness = Harness.withPeers({ ...unprobed, deadNodeReclaimMs }).meet('x');
+    if (news === 'left' || news === 'failed') harness.make('x', news);
+    harness.advance(afterMs);
+    harness.clear();
+    claim(harness, 'x', { incarnation: 3 });
+    if (news === 'refutes next') harness.hear('w', alive('x', 2));
+    if (news.endsWith('next')) harness.kill('x', news === 'dies next' ? 1 : 2);
+    expect(hasMoved(harness, 'x')).toBe(moves);
+    harness.advance(1_000);
+    expect(checks(harness, 'x')).toHaveLength(dials);
   },
 );
 
@@ -150,16 +151,16 @@ it.each([
 ])(
   'a second claim needs no new check of the old address, unless the first has expired: %j',
   ({ afterMs, movesAtOnce }) => {
-    const scene = new Scene(unprobed).meet('x');
-    scene.make('x', 'failed');
-    scene.advance(1);
-    claim(scene, 'x', { incarnation: 1 });
-    scene.advance(afterMs);
-    scene.input({ kind: 'timer' });
-    claim(scene, 'x');
-    expect(hasMoved(scene, 'x')).toBe(movesAtOnce);
-    scene.advance(1_000);
-    expect(hasMoved(scene, 'x')).toBe(true);
+    const harness = Harness.withPeers(unprobed).meet('x');
+    harness.make('x', 'failed');
+    harness.advance(1);
+    claim(harness, 'x', { incarnation: 1 });
+    harness.advance(afterMs);
+    harness.input({ kind: 'timer' });
+    claim(harness, 'x');
+    expect(hasMoved(harness, 'x')).toBe(movesAtOnce);
+    harness.advance(1_000);
+    expect(hasMoved(harness, 'x')).toBe(true);
   },
 );
 
@@ -177,21 +178,21 @@ it.each([
 ])(
   'after many moves in a row, a failed member moves without a check: %j',
   ({ moves = massMoveNames, pauseMs = 0, pausesBefore = 'x', last = 'failed', movesAtOnce }) => {
-    const scene = new Scene(unprobed).meet('x', 'y', ...crowd(moves));
-    if (last !== 'alive') scene.make('x', 'failed');
-    scene.advance(1);
+    const harness = Harness.withPeers(unprobed).meet('x', 'y', ...crowd(moves));
+    if (last !== 'alive') harness.make('x', 'failed');
+    harness.advance(1);
     for (const name of crowd(moves)) {
-      if (name === pausesBefore) scene.advance(pauseMs);
-      claim(scene, name);
-      scene.kill(name);
+      if (name === pausesBefore) harness.advance(pauseMs);
+      claim(harness, name);
+      harness.kill(name);
     }
     if (last === 'after an answer') {
-      claim(scene, 'y', {}, true);
-      scene.advance(2);
+      claim(harness, 'y', {}, true);
+      harness.advance(2);
     }
-    if (pausesBefore === 'x') scene.advance(pauseMs);
-    claim(scene, 'x', { incarnation: last === 'outdated' ? 1 : 2 });
-    expect(hasMoved(scene, 'x')).toBe(movesAtOnce);
+    if (pausesBefore === 'x') harness.advance(pauseMs);
+    claim(harness, 'x', { incarnation: last === 'outdated' ? 1 : 2 });
+    expect(hasMoved(harness, 'x')).toBe(movesAtOnce);
   },
 );
 
@@ -206,13 +207,13 @@ it.each([
   'a node checks a limited number of addresses at once, and decides further claims without a check: %j',
   ({ standing, room, moves, conflicts, drops }) => {
     const names = crowd(contestsMax - room);
-    const scene = new Scene(unprobed).meet('x', ...names);
-    scene.make('x', standing);
-    scene.advance(1);
-    for (const name of [...names, 'x']) claim(scene, name);
-    expect(hasMoved(scene, 'x')).toBe(moves);
-    expect(scene.facts('name-conflicted')).toHaveLength(conflicts);
-    expect(scene.drops).toEqual(drops);
+    const harness = Harness.withPeers(unprobed).meet('x', ...names);
+    harness.make('x', standing);
+    harness.advance(1);
+    for (const name of [...names, 'x']) claim(harness, name);
+    expect(hasMoved(harness, 'x')).toBe(moves);
+    expect(harness.facts('name-conflicted')).toHaveLength(conflicts);
+    expect(harness.drops).toEqual(drops);
   },
 );
 
@@ -226,26 +227,26 @@ it.each([
 ])(
   'a second process with a known name is reported, whatever its address and incarnation: %j',
   ({ address, incarnation }) => {
-    const scene = new Scene(unprobed).meet('x');
-    scene.hear(alive('x', { incarnation: 2 }), alive('x', { incarnation, address }));
-    scene.advance(1_000);
-    expect(scene.facts('name-conflicted')).toMatchObject([{ other: address }]);
+    const harness = Harness.withPeers(unprobed).meet('x');
+    harness.hear('w', alive('x', 2), aliveWith('x', { incarnation, address }));
+    harness.advance(1_000);
+    expect(harness.facts('name-conflicted')).toMatchObject([{ other: address }]);
   },
 );
 
 it.each([10, 50, 200, 400])(
   'the check for a claim that was withdrawn after %i ms does not make the old process suspect',
   (afterMs) => {
-    const scene = new Scene(unprobed).meet('x');
-    scene.host('x', 'silent');
-    claim(scene, 'x', { incarnation: 1 });
-    scene.advance(afterMs);
+    const harness = Harness.withPeers(unprobed).meet('x');
+    harness.peers.host('x', 'silent');
+    claim(harness, 'x', { incarnation: 1 });
+    harness.advance(afterMs);
     // A newer message from the old address ends the first claim.
-    scene.hear(alive('x', { incarnation: 2 }));
-    const startedAt = scene.now + deadMessageDelayMs;
-    claim(scene, 'x', { incarnation: 1 });
-    scene.advance(1_000);
+    harness.hear('w', alive('x', 2));
+    const startedAt = harness.now + deadMessageDelayMs;
+    claim(harness, 'x', { incarnation: 1 });
+    harness.advance(1_000);
     const cause = { kind: 'probe', report: { startedAt, timeoutMs: 500 } };
-    expect(scene.facts('node-suspected')).toMatchObject([{ at: startedAt + 500, cause }]);
+    expect(harness.facts('node-suspected')).toMatchObject([{ at: startedAt + 500, cause }]);
   },
 );

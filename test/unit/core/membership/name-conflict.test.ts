@@ -3,12 +3,13 @@
 import { expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { addressOf, alive, queryOf, tagsOf } from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+import { addressOf, aliveWith, queryOf, tagsOf } from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 const rival = addressOf('r');
 
-const votesOf = (scene: Scene) => new Map(scene.sent('query').map((query) => [query.id, query]));
+const votesOf = (harness: Harness) =>
+  new Map(harness.sends('query').map((query) => [query.id, query]));
 
 it.each([
   { mode: 'answers', leaves: false, options: {}, reports: 1, votes: 1 },
@@ -25,13 +26,13 @@ it.each([
 ] as const)(
   'a running node reports a rival that answers, and calls a vote only if votes are on: %j',
   ({ mode, leaves, options, reports, votes }) => {
-    const scene = new Scene(options).meet('b');
-    scene.host('a', mode, rival);
-    scene.hear(alive('a', { address: rival }));
-    if (leaves) scene.command({ kind: 'leave' });
-    scene.advance(1_000);
-    expect(scene.notes('uses the name of this node')).toHaveLength(reports);
-    expect(votesOf(scene).size).toBe(votes);
+    const harness = Harness.withPeers(options).meet('b');
+    harness.peers.host('a', mode, rival);
+    harness.hear('w', aliveWith('a', { address: rival }));
+    if (leaves) harness.command({ kind: 'leave' });
+    harness.advance(1_000);
+    expect(harness.notes('uses the name of this node')).toHaveLength(reports);
+    expect(votesOf(harness).size).toBe(votes);
   },
 );
 
@@ -46,22 +47,22 @@ it.each([
 ] as const)(
   'a member votes for the address that it lists, and not on its own name: %j',
   ({ standing, status }) => {
-    const scene = new Scene();
-    if (standing !== 'new') scene.hear(alive('x', { role: 'web' }));
+    const harness = Harness.withPeers();
+    if (standing !== 'new') harness.hear('w', aliveWith('x', { role: 'web' }));
     if (standing === 'pruned') {
-      scene.make('x', 'failed');
-      scene.command({ kind: 'force-leave', name: 'x', prune: true });
-    } else if (standing !== 'new' && standing !== 'own') scene.make('x', standing);
+      harness.make('x', 'failed');
+      harness.command({ kind: 'force-leave', name: 'x', prune: true });
+    } else if (standing !== 'new' && standing !== 'own') harness.make('x', standing);
     const payload = codec.encodeText(standing === 'own' ? 'a' : 'x');
-    scene.hear(queryOf({ name: '_serf_conflict', payload }));
-    const votes = scene
-      .sent('query-response', addressOf('w'))
+    harness.hear('w', queryOf({ name: '_serf_conflict', payload }));
+    const votes = harness
+      .sends('query-response', addressOf('w'))
       .map((response) => codec.decodeSerf(response.payload ?? new Uint8Array(0)));
     const { ip, port } = addressOf('x');
     const record = { name: 'x', address: ipToBytes(ip), port, tags: tagsOf('web'), status };
     const vote = { value: { member: status > 0 ? record : null } };
     expect(votes).toMatchObject(standing === 'own' ? [] : [vote]);
-    expect(scene.outputs('query')).toEqual([]);
-    expect(scene.notes('not answered')).toEqual([]);
+    expect(harness.outputsOf('query')).toEqual([]);
+    expect(harness.notes('not answered')).toEqual([]);
   },
 );

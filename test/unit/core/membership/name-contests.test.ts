@@ -3,7 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import type { Dead } from '../../../../src/model/messages/message.ts';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
 const newIp = '127.0.0.99';
 const elsewhere = (incarnation: number) => alive('b', incarnation, { address: ipToBytes(newIp) });

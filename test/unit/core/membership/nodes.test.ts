@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../../src/model/addresses/address.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const suspect = (node: string, incarnation: number, from = 'c') =>
   ({ kind: 'suspect', node, incarnation, from }) as const;

@@ -8,13 +8,14 @@ import { cases } from '../../../support/runner/cases.ts';
 import {
   addressOf,
   alive,
+  aliveWith,
   crowd,
   dead,
   entryOf,
   stateOf,
   tagsOf,
-} from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 it.each([
   { changes: 0, now: 'web', isJoin: true },
@@ -32,14 +33,18 @@ it.each([
 ] as const)(
   'a node that restarts with other tags gets them listed, whatever its earlier incarnation was: %j',
   ({ changes, now, isJoin }) => {
-    const before = alive('x', { incarnation: 1 + changes, role: 'web' });
-    const other = new Scene().meet('w');
-    other.hear(before);
-    const restarted = new Scene({ name: 'x', advertise: addressOf('x'), tags: tagsOf(now) });
+    const before = aliveWith('x', { incarnation: 1 + changes, role: 'web' });
+    const other = Harness.withPeers().meet('w');
+    other.hear('w', before);
+    const restarted = Harness.withPeers({
+      name: 'x',
+      advertise: addressOf('x'),
+      tags: tagsOf(now),
+    });
     if (isJoin) restarted.merge(stateOf([entryOf(before), entryOf(alive('a'))], { join: true }));
-    else restarted.hear(before, alive('a'));
+    else restarted.hear('w', before, alive('a'));
     restarted.advance(500);
-    other.hear(...restarted.sent('alive', addressOf('a')));
+    other.hear('w', ...restarted.sends('alive', addressOf('a')));
     expect(other.member('x')?.tags).toEqual(tagsOf(now));
     const updates = other.facts('member-updated').map(({ previousTags }) => previousTags);
     expect(updates).toEqual(now === 'web' ? [] : [tagsOf('web')]);
@@ -72,30 +77,36 @@ it.each([
 ])(
   'a node refutes exactly the false claims about itself that are not out of date, unless it leaves: %j',
   ({ claim, incarnation, differs = 'nothing', isLeaving = false, count, isAnswered = false }) => {
-    const scene = new Scene({ gossipNodes: 0 }).meet('b');
-    scene.command({ kind: 'set-tags', tags: tagsOf('web') });
-    if (isLeaving) scene.command({ kind: 'leave' });
-    scene.clear();
+    const harness = Harness.withPeers({ gossipNodes: 0 }).meet('b');
+    harness.command({ kind: 'set-tags', tags: tagsOf('web') });
+    if (isLeaving) harness.command({ kind: 'leave' });
+    harness.clear();
     const from = claim === 'left' ? 'a' : 'b';
     if (claim === 'alive') {
-      const said = alive('a', { incarnation, role: differs === 'tags' ? 'db' : 'web' });
+      const said = aliveWith('a', { incarnation, role: differs === 'tags' ? 'db' : 'web' });
       const versions = differs === 'versions' ? Uint8Array.of(1, 5, 3, 2, 5, 5) : said.versions;
-      scene.hear({ ...said, versions });
-    } else scene.hear({ kind: claim === 'suspect' ? claim : 'dead', node: 'a', incarnation, from });
+      harness.hear('w', { ...said, versions });
+    } else
+      harness.hear('w', {
+        kind: claim === 'suspect' ? claim : 'dead',
+        node: 'a',
+        incarnation,
+        from,
+      });
 
     const expected = count === 1 ? incarnation + 1 : 2;
-    expect(scene.member('a')).toMatchObject({ nodeState: 'alive', tags: tagsOf('web') });
-    expect(scene.engine.stats()).toMatchObject({
+    expect(harness.member('a')).toMatchObject({ nodeState: 'alive', tags: tagsOf('web') });
+    expect(harness.engine.stats()).toMatchObject({
       incarnation: expected,
       refutations: count,
       healthScore: count,
     });
-    expect(scene.notes('refuting')).toHaveLength(count);
+    expect(harness.notes('refuting')).toHaveLength(count);
     const accuser = claim === 'alive' ? formatAddress(addressOf('w')) : from;
-    const causes = scene.facts('node-refreshed').map(({ cause }) => cause);
+    const causes = harness.facts('node-refreshed').map(({ cause }) => cause);
     expect(causes).toEqual(count === 1 ? [{ kind: 'refutation', accuser, claim }] : []);
     // The sender may be the only member that the node can reach.
-    const replies = scene.sent('alive', addressOf('w')).map((reply) => reply.incarnation);
+    const replies = harness.sends('alive', addressOf('w')).map((reply) => reply.incarnation);
     expect(replies).toEqual(isAnswered ? [expected] : []);
   },
 );
@@ -107,10 +118,10 @@ it.each([
 ])(
   'a node never exceeds the last incarnation, and says when it has reached it: %j',
   ({ accused, incarnation, warnings }) => {
-    const scene = new Scene();
-    scene.hear(dead('a', accused, 'w'));
-    expect(scene.member('a')?.incarnation).toBe(incarnation);
-    expect(scene.notes('last incarnation')).toHaveLength(warnings);
+    const harness = Harness.withPeers();
+    harness.hear('w', dead('a', accused, 'w'));
+    expect(harness.member('a')?.incarnation).toBe(incarnation);
+    expect(harness.notes('last incarnation')).toHaveLength(warnings);
   },
 );
 
@@ -125,22 +136,22 @@ const accusations = fc.array(
 
 it('an outdated accusation gets the newer alive message in reply, once in a gossip interval', async () => {
   const property = fc.property(accusations, (story) => {
-    const scene = new Scene({ gossipNodes: 0 }).meet('x', 'y', 'z', ...crowd(3));
-    scene.command({ kind: 'set-tags', tags: tagsOf('web') });
-    scene.hear(...['x', 'y', 'z'].map((name) => alive(name, { incarnation: 2 })));
-    scene.hear({ kind: 'suspect', node: 'z', incarnation: 2, from: 'w' });
+    const harness = Harness.withPeers({ gossipNodes: 0 }).meet('x', 'y', 'z', ...crowd(3));
+    harness.command({ kind: 'set-tags', tags: tagsOf('web') });
+    harness.hear('w', ...['x', 'y', 'z'].map((name) => alive(name, 2)));
+    harness.hear('w', { kind: 'suspect', node: 'z', incarnation: 2, from: 'w' });
     const answeredAt = new Map<string, number>();
     for (const { about, sender, afterMs } of story) {
-      scene.advance(afterMs);
-      scene.clear();
-      scene.hearFrom(addressOf(sender), dead(about, 1, sender));
+      harness.advance(afterMs);
+      harness.clear();
+      harness.hear(addressOf(sender), dead(about, 1, sender));
       // Each sender gets its own answer about the node itself. The suspect `z` has nothing newer to show.
       const key = about === 'a' ? sender : about;
-      const isDue = about !== 'z' && scene.now - (answeredAt.get(key) ?? 0) >= 200;
-      if (isDue) answeredAt.set(key, scene.now);
-      const replies = scene.sent('alive', addressOf(sender));
+      const isDue = about !== 'z' && harness.now - (answeredAt.get(key) ?? 0) >= 200;
+      if (isDue) answeredAt.set(key, harness.now);
+      const replies = harness.sends('alive', addressOf(sender));
       expect(replies).toMatchObject(isDue ? [{ node: about, incarnation: 2 }] : []);
-      expect(scene.outputs('send')).toHaveLength(replies.length);
+      expect(harness.outputsOf('send')).toHaveLength(replies.length);
     }
   });
   await fc.assert(property, { numRuns: cases(600) });
@@ -155,29 +166,29 @@ const intents = fc.record({
 
 it('a node refutes a forced leave once, after a probe timeout in which it may still leave itself', async () => {
   const property = fc.property(fc.array(intents, { minLength: 1, maxLength: 3 }), (story) => {
-    const scene = new Scene().meet('b').enter();
-    scene.merge(stateOf([], { statusTimes: new Map([['a', 5]]) }));
+    const harness = Harness.withPeers().meet('b').enter();
+    harness.merge(stateOf([], { statusTimes: new Map([['a', 5]]) }));
     for (const { lag, by, copies, leavesMeanwhile } of story) {
-      scene.advance(3_000);
-      scene.clear();
-      const [time, startedAt] = [(scene.member('a')?.statusTime ?? 0) - lag, scene.now];
+      harness.advance(3_000);
+      harness.clear();
+      const [time, startedAt] = [(harness.member('a')?.statusTime ?? 0) - lag, harness.now];
       if (by === 'push-pull')
-        scene.merge(stateOf([], { statusTimes: new Map([['a', time - 1]]), leftMembers: ['a'] }));
+        harness.merge(stateOf([], { statusTimes: new Map([['a', time - 1]]), leftMembers: ['a'] }));
       else {
         for (let copy = 0; copy < copies; copy += 1)
-          scene.hear({ kind: 'leave-intent', node: 'a', time, prune: false });
+          harness.hear('w', { kind: 'leave-intent', node: 'a', time, prune: false });
       }
-      scene.advance(250);
-      expect(scene.sent('leave-intent')).toEqual([]);
-      if (leavesMeanwhile) scene.command({ kind: 'leave' });
-      scene.advance(1_000);
-      const joins = scene.sent('join-intent');
+      harness.advance(250);
+      expect(harness.sends('leave-intent')).toEqual([]);
+      if (leavesMeanwhile) harness.command({ kind: 'leave' });
+      harness.advance(1_000);
+      const joins = harness.sends('join-intent');
       const isRefuted = lag <= 0 && !(by === 'gossip' && leavesMeanwhile);
       expect(new Set(joins.map((join) => join.time)).size).toBe(Number(isRefuted));
       expect(joins.filter((join) => join.time <= time)).toEqual([]);
       expect(joins[0]?.at).toBe(isRefuted ? startedAt + (by === 'gossip' ? 500 : 0) : undefined);
       if (leavesMeanwhile) return;
-      expect(scene.status('a')).toBe('alive');
+      expect(harness.status('a')).toBe('alive');
     }
   });
   await fc.assert(property, { numRuns: cases(600) });
@@ -193,25 +204,25 @@ it.each([
 ])(
   'a node delays its refutation only if it is declared failed in a second cut: %j',
   ({ story, delayed }) => {
-    const scene = new Scene({ suspicionMult: 64 }).meet(...crowd(3));
+    const harness = Harness.withPeers({ suspicionMult: 64 }).meet(...crowd(3));
     for (const [index, step] of story.entries()) {
       const isCutOff = step.endsWith('in a cut');
       const kind = step.startsWith('dead') ? 'dead' : 'suspect';
-      for (const name of isCutOff ? crowd(3) : []) scene.host(name, 'silent');
-      scene.advance(isCutOff ? 25_000 : 0);
-      scene.clear();
-      const { incarnation } = scene.engine.stats();
-      scene.hear({ kind, node: 'a', incarnation, from: 'w' });
-      scene.hear({ kind: 'suspect', node: 'a', incarnation: incarnation - 1, from: 'w' });
+      for (const name of isCutOff ? crowd(3) : []) harness.peers.host(name, 'silent');
+      harness.advance(isCutOff ? 25_000 : 0);
+      harness.clear();
+      const { incarnation } = harness.engine.stats();
+      harness.hear('w', { kind, node: 'a', incarnation, from: 'w' });
+      harness.hear('w', { kind: 'suspect', node: 'a', incarnation: incarnation - 1, from: 'w' });
       const isDelayed = delayed.includes(index);
-      expect(scene.sent('alive', addressOf('w')).length === 0).toBe(isDelayed);
-      expect(scene.engine.stats().incarnation).toBe(incarnation + Number(!isDelayed));
+      expect(harness.sends('alive', addressOf('w')).length === 0).toBe(isDelayed);
+      expect(harness.engine.stats().incarnation).toBe(incarnation + Number(!isDelayed));
       for (const name of crowd(3)) {
-        scene.host(name, 'answers');
-        scene.hear(alive(name, { incarnation: incarnation + 1 }));
+        harness.peers.host(name, 'answers');
+        harness.hear('w', alive(name, incarnation + 1));
       }
-      scene.advance(30_000);
-      expect(scene.engine.stats().incarnation).toBe(incarnation + 1);
+      harness.advance(30_000);
+      expect(harness.engine.stats().incarnation).toBe(incarnation + 1);
     }
   },
 );

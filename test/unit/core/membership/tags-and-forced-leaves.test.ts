@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { capabilityKey } from '../../../../src/catalogue/capability.ts';
 import { catalogueDefaults } from '../../../../src/catalogue/settings.ts';
 import { formatAddress } from '../../../../src/model/addresses/address.ts';
-import { addressOf, alive, crowd, dead, tagsOf } from '../../../support/engine/scene-messages.ts';
-import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
+import { addressOf, alive, crowd, dead, tagsOf } from '../../../support/engine/messages.ts';
+import { Harness, outcomeOf } from '../../../support/engine/harness.ts';
 
 it.each([
   { kind: 'set-tags', ending: 'spreads', outcome: 'ok' },
@@ -21,16 +21,17 @@ it.each([
   ({ kind, ending, outcome }) => {
     const broadcastTimeoutMs = ending === 'times out' ? 10 : 5_000;
     const peers = crowd(ending === 'has no receiver' ? 0 : 2);
-    const scene = new Scene({ broadcastTimeoutMs }).meet(...peers);
-    scene.advance(2_000);
-    scene.clear();
-    const startedAt = scene.now;
-    const call = scene.command(
+    const harness = Harness.withPeers({ broadcastTimeoutMs }).meet(...peers);
+    harness.advance(2_000);
+    harness.clear();
+    const startedAt = harness.now;
+    const call = harness.command(
       kind === 'set-tags' ? { kind, tags: tagsOf('web') } : { kind, name: 'x', prune: false },
     );
-    if (ending === 'loses its receivers') scene.hear(...peers.map((name) => dead(name, 1, name)));
-    scene.advance(6_000);
-    const lastAt = scene.sent(kind === 'set-tags' ? 'alive' : 'leave-intent').at(-1)?.at;
+    if (ending === 'loses its receivers')
+      harness.hear('w', ...peers.map((name) => dead(name, 1, name)));
+    harness.advance(6_000);
+    const lastAt = harness.sends(kind === 'set-tags' ? 'alive' : 'leave-intent').at(-1)?.at;
     const at = { spreads: lastAt, 'times out': startedAt + 10 }[ending as string] ?? startedAt;
     expect([outcomeOf(call), call.at]).toEqual([outcome, at]);
   },
@@ -56,26 +57,26 @@ it.each([
 ] as const)(
   'a forced leave marks a failed member as left, and prunes a member only once it is gone: %j',
   ({ standing, prune, others, status, isTold }) => {
-    const scene = new Scene().meet(...crowd(others));
+    const harness = Harness.withPeers().meet(...crowd(others));
     const name = standing === 'itself' ? 'a' : 'x';
-    if (standing !== undefined && standing !== 'itself') scene.meet('x').make('x', standing);
-    scene.advance(2_000);
-    scene.clear();
-    const [{ memberTime }, goneSince] = [scene.engine.clocks, scene.member(name)?.goneSince];
-    const call = scene.command({ kind: 'force-leave', name, prune });
-    scene.advance(2_000);
+    if (standing !== undefined && standing !== 'itself') harness.meet('x').make('x', standing);
+    harness.advance(2_000);
+    harness.clear();
+    const [{ memberTime }, goneSince] = [harness.engine.clocks, harness.member(name)?.goneSince];
+    const call = harness.command({ kind: 'force-leave', name, prune });
+    harness.advance(2_000);
     const known = standing !== undefined;
     expect(call.result).toEqual({ ok: true, value: { kind: 'force-leave', known } });
-    expect(scene.status(name)).toBe(status);
-    expect(scene.engine.clocks.memberTime).toBeGreaterThan(memberTime);
-    expect(scene.member(name)?.goneSince).toBe(prune ? undefined : goneSince);
-    const [told] = scene.sent('leave-intent');
+    expect(harness.status(name)).toBe(status);
+    expect(harness.engine.clocks.memberTime).toBeGreaterThan(memberTime);
+    expect(harness.member(name)?.goneSince).toBe(prune ? undefined : goneSince);
+    const [told] = harness.sends('leave-intent');
     expect(told && [told.node, told.time, told.prune]).toEqual(
       isTold ? [name, memberTime, prune] : undefined,
     );
     if (standing !== 'alive') return;
-    scene.hear(dead('x', 1, 'x'));
-    expect(scene.status('x')).toBe(prune ? undefined : 'left');
+    harness.hear('w', dead('x', 1, 'x'));
+    expect(harness.status('x')).toBe(prune ? undefined : 'left');
   },
 );
 
@@ -86,15 +87,15 @@ it.each([
 ] as const)(
   'a pending prune is cancelled only if the member refutes it or returns: %j',
   ({ way, status }) => {
-    const scene = new Scene().meet('b', 'x');
-    scene.hear({ kind: 'leave-intent', node: 'x', time: 5, prune: true });
+    const harness = Harness.withPeers().meet('b', 'x');
+    harness.hear('w', { kind: 'leave-intent', node: 'x', time: 5, prune: true });
     const cause = { kind: 'intent', time: 5, via: formatAddress(addressOf('w')) };
-    expect(scene.facts('member-leaving')).toMatchObject([{ cause }]);
-    if (way === 'returns') scene.hear(dead('x', 1, 'x'));
-    else scene.hear({ kind: 'join-intent', node: 'x', time: way === 'refutes' ? 6 : 5 });
-    scene.hear(alive('x', { incarnation: 2 }), dead('x', 2, 'x'));
-    expect(scene.status('x')).toBe(status);
-    for (const { reason } of scene.facts('member-reaped')) expect(reason).toBe('prune');
+    expect(harness.facts('member-leaving')).toMatchObject([{ cause }]);
+    if (way === 'returns') harness.hear('w', dead('x', 1, 'x'));
+    else harness.hear('w', { kind: 'join-intent', node: 'x', time: way === 'refutes' ? 6 : 5 });
+    harness.hear('w', alive('x', 2), dead('x', 2, 'x'));
+    expect(harness.status('x')).toBe(status);
+    for (const { reason } of harness.facts('member-reaped')) expect(reason).toBe('prune');
   },
 );
 
@@ -106,12 +107,12 @@ it.each([
 ] as const)(
   'new tags keep the tag that announces the registry, once the registry is open: %j',
   ({ isOpen, role }) => {
-    const scene = new Scene();
+    const harness = Harness.withPeers();
     if (isOpen)
-      scene.command({ kind: 'open-catalogue', start: { epoch: 1, limits: catalogueDefaults } });
-    const announced = scene.member('a')?.tags ?? [];
-    scene.command({ kind: 'set-tags', tags: tagsOf(role) });
-    expect(scene.member('a')?.tags).toEqual(new Map([...tagsOf(role), ...announced]));
-    expect(scene.member('a')?.tags.has(capabilityKey)).toBe(isOpen);
+      harness.command({ kind: 'open-catalogue', start: { epoch: 1, limits: catalogueDefaults } });
+    const announced = harness.member('a')?.tags ?? [];
+    harness.command({ kind: 'set-tags', tags: tagsOf(role) });
+    expect(harness.member('a')?.tags).toEqual(new Map([...tagsOf(role), ...announced]));
+    expect(harness.member('a')?.tags.has(capabilityKey)).toBe(isOpen);
   },
 );

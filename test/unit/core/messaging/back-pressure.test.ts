@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { eventsUnsentMax, eventsWaitingMax } from '../../../../src/core/messaging/own-events.ts';
-import { crowd, dead } from '../../../support/engine/scene-messages.ts';
-import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
+import { crowd, dead } from '../../../support/engine/messages.ts';
+import { Harness, outcomeOf } from '../../../support/engine/harness.ts';
 
 describe.each(['gossips', 'leaves', 'is left alone'])('if a node %s after a burst', (next) => {
   it.each([
@@ -16,7 +16,7 @@ describe.each(['gossips', 'leaves', 'is left alone'])('if a node %s after a burs
   ])(
     'events wait in order while the queue is congested, and too many are refused: %j',
     ({ count, firstJoin, passed }) => {
-      const scene = new Scene({ gossipAtOnce: false }).meet('b').enter();
+      const harness = Harness.withPeers({ gossipAtOnce: false }).meet('b').enter();
       const calls = crowd(count).map((name, index) => {
         // The events that have waited for the first join may exceed the limit, but not overtake others.
         const isDuringFirstJoin = index < firstJoin || index === 250;
@@ -26,7 +26,7 @@ describe.each(['gossips', 'leaves', 'is left alone'])('if a node %s after a burs
           coalesce: false,
           isSeeking: isDuringFirstJoin,
         };
-        return scene.command({ kind: 'user-event', ...event });
+        return harness.command({ kind: 'user-event', ...event });
       });
       const outcomes = (waiting: string | undefined) =>
         calls.map((_, index) =>
@@ -34,21 +34,21 @@ describe.each(['gossips', 'leaves', 'is left alone'])('if a node %s after a burs
         );
       expect(calls.map(outcomeOf)).toEqual(outcomes(undefined));
 
-      if (next === 'leaves') scene.command({ kind: 'leave' });
-      if (next === 'is left alone') scene.hear(dead('b', 1, 'b'));
+      if (next === 'leaves') harness.command({ kind: 'leave' });
+      if (next === 'is left alone') harness.hear('w', dead('b', 1, 'b'));
       for (let round = 0; round < (next === 'gossips' ? 40 : 0); round += 1) {
-        scene.advance(200);
-        const sent = new Set(scene.sent('user-event').map(({ name }) => name));
-        const unsent = scene.outputs('user-event').length - sent.size;
+        harness.advance(200);
+        const sent = new Set(harness.sends('user-event').map(({ name }) => name));
+        const unsent = harness.outputsOf('user-event').length - sent.size;
         expect(unsent).toBeLessThanOrEqual(round < 39 ? passed : 0);
       }
-      scene.advance(10);
+      harness.advance(10);
       expect(calls.map(outcomeOf)).toEqual(outcomes(next === 'leaves' ? 'ERR_STATE' : 'ok'));
       const accepted = crowd(count).slice(
         0,
         calls.filter((call) => outcomeOf(call) === 'ok').length,
       );
-      expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(accepted);
+      expect(harness.outputsOf('user-event').map(({ event }) => event.name)).toEqual(accepted);
     },
   );
 });

@@ -10,15 +10,15 @@ import {
   entryOf,
   eventAt,
   stateOf,
-} from '../../../support/engine/scene-messages.ts';
-import { Scene } from '../../../support/engine/scene.ts';
+} from '../../../support/engine/messages.ts';
+import { Harness } from '../../../support/engine/harness.ts';
 
 const eventSlots = 16;
 const payload = Uint8Array.of(1);
 
-function emit(scene: Scene, names: readonly string[], isDuringFirstJoin: boolean): void {
+function emit(harness: Harness, names: readonly string[], isDuringFirstJoin: boolean): void {
   for (const name of names)
-    scene.command({
+    harness.command({
       kind: 'user-event',
       name,
       payload,
@@ -28,8 +28,8 @@ function emit(scene: Scene, names: readonly string[], isDuringFirstJoin: boolean
 }
 
 /** The node's own events in its gossip, each with its time. */
-function gossiped(scene: Scene): string[] {
-  const own = scene.sent('user-event').filter(({ name }) => name.startsWith('m'));
+function gossiped(harness: Harness): string[] {
+  const own = harness.sends('user-event').filter(({ name }) => name.startsWith('m'));
   const sorted = own.toSorted((one, other) => Number(one.time) - Number(other.time));
   return [...new Set(sorted.map(({ name, time }) => `${name}@${time}`))];
 }
@@ -37,18 +37,19 @@ function gossiped(scene: Scene): string[] {
 const numbered = (names: readonly string[], from: number): string[] =>
   names.map((name, index) => `${name}@${from + index}`);
 
-function meet(scene: Scene, name: string, how: string, state: Partial<SerfState>): void {
-  scene.host(name, 'answers');
+function meet(harness: Harness, name: string, how: string, state: Partial<SerfState>): void {
+  harness.peers.host(name, 'answers');
   const message = stateOf([entryOf(alive(name))], { ...state, join: true });
-  if (how === 'is joined') return scene.merge(message);
-  if (how === 'gossip') return scene.hear(alive(name), eventAt(Number(state.eventTime) - 1));
-  scene.reply = () => message;
-  scene.command({ kind: 'join', targets: [addressOf(name)], ignoreOld: false });
-  return scene.advance(scene.roundTripMs);
+  if (how === 'is joined') return void harness.merge(message);
+  if (how === 'gossip')
+    return void harness.hear('w', alive(name), eventAt(Number(state.eventTime) - 1));
+  harness.peers.reply = () => message;
+  harness.command({ kind: 'join', targets: [addressOf(name)], ignoreOld: false });
+  return harness.advance(harness.peers.roundTripMs);
 }
 
-function lastReply(scene: Scene): SerfState | undefined {
-  const { message } = scene.outputs('stream-reply').at(-1) ?? {};
+function lastReply(harness: Harness): SerfState | undefined {
+  const { message } = harness.outputsOf('stream-reply').at(-1) ?? {};
   const state = message?.kind === 'push-pull' ? codec.decodeSerf(message.userState) : undefined;
   return state?.ok === true && state.value.kind === 'serf-state' ? state.value : undefined;
 }
@@ -69,34 +70,34 @@ describe.each(['joins', 'is joined'])('if a node %s', (how) => {
   ])(
     'early events continue the clock of the cluster, and wait a probe interval only among new nodes: %j',
     ({ count = 2, eventTime, isDuringFirstJoin = true, aloneMs = 0, next = 'waits', delayMs }) => {
-      const scene = new Scene({ eventSlots });
+      const harness = Harness.withPeers({ eventSlots });
       const names = crowd(count);
-      emit(scene, names, isDuringFirstJoin);
-      scene.advance(aloneMs);
-      meet(scene, 'b', how, { eventTime });
-      const metAt = scene.now;
+      emit(harness, names, isDuringFirstJoin);
+      harness.advance(aloneMs);
+      meet(harness, 'b', how, { eventTime });
+      const metAt = harness.now;
       const waits = delayMs > 0;
-      const reply = lastReply(scene);
+      const reply = lastReply(harness);
       const offered = reply && [
         reply.eventTime,
         reply.events?.filter((slot) => slot !== null).length,
       ];
       const ready = waits ? [1, 0] : [eventTime + count, count];
       expect(offered).toEqual(how === 'is joined' ? ready : undefined);
-      scene.advance(500);
-      expect(gossiped(scene)).toHaveLength(waits ? 0 : count);
-      if (next === 'leaves') scene.command({ kind: 'leave' });
+      harness.advance(500);
+      expect(gossiped(harness)).toHaveLength(waits ? 0 : count);
+      if (next === 'leaves') harness.command({ kind: 'leave' });
       else if (next !== 'waits') {
         names.push('more');
-        emit(scene, ['more'], next !== 'emits');
+        emit(harness, ['more'], next !== 'emits');
       }
-      scene.advance(20_000);
-      expect(scene.sent('user-event')[0]?.at).toBe(metAt + delayMs);
-      expect(gossiped(scene)).toEqual(numbered(names, eventTime));
-      expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(names);
-      expect(scene.engine.clocks.eventTime).toBe(eventTime + names.length);
+      harness.advance(20_000);
+      expect(harness.sends('user-event')[0]?.at).toBe(metAt + delayMs);
+      expect(gossiped(harness)).toEqual(numbered(names, eventTime));
+      expect(harness.outputsOf('user-event').map(({ event }) => event.name)).toEqual(names);
+      expect(harness.engine.clocks.eventTime).toBe(eventTime + names.length);
       // The cluster has none of its old events to offer, which the node reports once.
-      expect(scene.outputs('events-missed')).toHaveLength(Number(eventTime > 1));
+      expect(harness.outputsOf('events-missed')).toHaveLength(Number(eventTime > 1));
     },
   );
 });
@@ -121,9 +122,9 @@ it.each([
 ])(
   'among nodes that started together, early events keep their times if every member will deliver them: %j',
   ({ hasMetNewNode = true, how, eventTime, atSecond = 'other name', keeps }) => {
-    const scene = new Scene({ eventSlots });
-    emit(scene, crowd(2), true);
-    if (hasMetNewNode) meet(scene, 'b', 'joins', { eventTime: 1 });
+    const harness = Harness.withPeers({ eventSlots });
+    emit(harness, crowd(2), true);
+    if (hasMetNewNode) meet(harness, 'b', 'joins', { eventTime: 1 });
     const other = { name: 'deploy', payload };
     const events =
       {
@@ -133,9 +134,9 @@ it.each([
         nothing: null,
       }[atSecond] ?? null;
     const slots = [null, { time: 1, events: [other] }, { time: 2, events }];
-    meet(scene, 'c', how, { eventTime, events: slots });
-    scene.advance(3_000);
-    const times = gossiped(scene).map((text) => Number(text.split('@')[1]));
+    meet(harness, 'c', how, { eventTime, events: slots });
+    harness.advance(3_000);
+    const times = gossiped(harness).map((text) => Number(text.split('@')[1]));
     const kinds = times.map((time) => (time >= eventTime ? 'new' : time));
     expect(kinds).toEqual(keeps ? [1, 2] : ['new', 'new']);
   },
@@ -163,30 +164,33 @@ it.each([
 ])(
   'early events are sent once more only if the node finds an older cluster within five minutes: %j',
   ({ emitted = 'alone', afterMs = 20_000, busy = 0, jump = 1_000, growsMs = 0, isResent }) => {
-    const scene = new Scene({ eventSlots, probeIntervalMs: 1e7 });
-    if (emitted === 'alone') emit(scene, crowd(2), false);
-    if (emitted === 'after gossip') scene.meet('b');
-    else meet(scene, 'b', 'is joined', { eventTime: 1 });
-    if (emitted !== 'alone') emit(scene, crowd(2), emitted === 'in the first join');
-    for (let time = 3; time < 3 + busy; time += 1) scene.hear(eventAt(time));
-    scene.advance(afterMs + Math.min(0, growsMs));
-    scene.clear();
-    if (growsMs < 0) scene.meet('c').advance(-growsMs);
+    const harness = Harness.withPeers({ eventSlots, probeIntervalMs: 1e7 });
+    if (emitted === 'alone') emit(harness, crowd(2), false);
+    if (emitted === 'after gossip') harness.meet('b');
+    else meet(harness, 'b', 'is joined', { eventTime: 1 });
+    if (emitted !== 'alone') emit(harness, crowd(2), emitted === 'in the first join');
+    for (let time = 3; time < 3 + busy; time += 1) harness.hear('w', eventAt(time));
+    harness.advance(afterMs + Math.min(0, growsMs));
+    harness.clear();
+    if (growsMs < 0) harness.meet('c').advance(-growsMs);
     const clock = 3 + busy + jump;
-    scene.hear(eventAt(clock - 1), ...(growsMs === 0 ? [alive('c')] : []));
+    harness.hear('w', eventAt(clock - 1), ...(growsMs === 0 ? [alive('c')] : []));
     if (growsMs > 0) {
-      scene.advance(growsMs);
-      scene.meet('c');
+      harness.advance(growsMs);
+      harness.meet('c');
     }
-    emit(scene, ['next'], true);
-    scene.advance(3_000);
-    expect(gossiped(scene)).toEqual(isResent ? numbered(crowd(2), clock) : []);
-    expect(scene.outputs('user-event').map(({ event }) => event.name)).toEqual(['deploy', 'next']);
+    emit(harness, ['next'], true);
+    harness.advance(3_000);
+    expect(gossiped(harness)).toEqual(isResent ? numbered(crowd(2), clock) : []);
+    expect(harness.outputsOf('user-event').map(({ event }) => event.name)).toEqual([
+      'deploy',
+      'next',
+    ]);
     if (!isResent) return;
     expect(
       new Set(
-        scene
-          .sent('user-event')
+        harness
+          .sends('user-event')
           .filter(({ name }) => name === 'next')
           .map(({ time }) => time),
       ).size,
@@ -204,14 +208,14 @@ it.each([
 ])(
   'a lone node keeps its latest events, as many as the gossip queue holds: %j',
   ({ count, eventTime }) => {
-    const scene = new Scene({ broadcastQueueMax: 4 });
-    emit(scene, crowd(count), false);
-    meet(scene, 'b', 'is joined', { eventTime });
-    scene.advance(15_000);
-    expect(gossiped(scene)).toEqual(numbered(crowd(count), eventTime).slice(-4));
+    const harness = Harness.withPeers({ broadcastQueueMax: 4 });
+    emit(harness, crowd(count), false);
+    meet(harness, 'b', 'is joined', { eventTime });
+    harness.advance(15_000);
+    expect(gossiped(harness)).toEqual(numbered(crowd(count), eventTime).slice(-4));
     // The node itself has delivered the dropped events, so it misses only those of the cluster.
-    expect(scene.outputs('events-missed')).toHaveLength(Number(eventTime > 1));
-    expect(lastReply(scene)?.events?.filter((slot) => slot !== null)).toHaveLength(
+    expect(harness.outputsOf('events-missed')).toHaveLength(Number(eventTime > 1));
+    expect(lastReply(harness)?.events?.filter((slot) => slot !== null)).toHaveLength(
       Math.min(count, 4),
     );
   },

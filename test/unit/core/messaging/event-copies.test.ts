@@ -4,7 +4,8 @@ import { expect, it, vi } from 'vitest';
 
 import { EventCopies } from '../../../../src/core/messaging/event-copies.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
 function eventAt(time: number, lastByte = 0) {
   const payload = new Uint8Array(64).fill(lastByte, 63);
@@ -17,7 +18,7 @@ it('a node decodes only the first copy of each recent event, and counts all copi
   const decodeSerf = vi.fn<typeof codec.decodeSerf>((bytes) => codec.decodeSerf(bytes));
   const node = new Harness({}, { codec: { ...codec, decodeSerf } });
   for (const from of ['b', 'c', 'd']) {
-    for (let time = 1_000; time < 1_100; time += 1) node.hearSerf(from, eventAt(time));
+    for (let time = 1_000; time < 1_100; time += 1) node.hear(from, eventAt(time));
   }
   expect(delivered(node)).toHaveLength(100);
   expect(decodeSerf).toHaveBeenCalledTimes(100);
@@ -26,25 +27,25 @@ it('a node decodes only the first copy of each recent event, and counts all copi
 
 it('a node tells events apart that differ only in their last byte', () => {
   const node = new Harness();
-  for (const lastByte of [1, 2, 1, 2]) node.hearSerf('b', eventAt(5, lastByte));
+  for (const lastByte of [1, 2, 1, 2]) node.hear('b', eventAt(5, lastByte));
   expect(delivered(node)).toHaveLength(2);
 });
 
 it('a node recognises a copy with another encoding', () => {
   const node = new Harness();
-  node.hearSerf('b', eventAt(5));
-  node.hearSerf('c', { ...eventAt(5), coalesce: true });
+  node.hear('b', eventAt(5));
+  node.hear('c', { ...eventAt(5), coalesce: true });
   expect(delivered(node)).toHaveLength(1);
 });
 
 it('a node forwards a new event at once if it shares a packet with a copy', () => {
   const node = new Harness({ probeIntervalMs: 1e9 });
   node.hear('b', alive('b'));
-  node.hearSerf('b', eventAt(1));
+  node.hear('b', eventAt(1));
   node.advance(2_000);
   node.clear();
-  node.hearSerf('b', eventAt(1), eventAt(2));
-  expect(node.sentSerf('user-event').map(({ time }) => time)).toEqual([2]);
+  node.hear('b', eventAt(1), eventAt(2));
+  expect(node.sentOf('user-event').map(({ time }) => time)).toEqual([2]);
 });
 
 // A forgotten event looks unacknowledged, and is retransmitted in vain.

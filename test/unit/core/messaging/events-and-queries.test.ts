@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../../src/core/input.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import type { Call } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 import { asked, heard, reply } from '../../../support/engine/query-messages.ts';
 
 const bytes = (text: string): Uint8Array => codec.encodeText(text);
@@ -27,12 +29,12 @@ describe('a user event', () => {
   it('is delivered locally first, has the event time from before the increment, and spreads', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    const id = node.command(send(bytes('v1')));
-    expect(node.result(id)).toEqual({ ok: true, value: { kind: 'user-event', time: 1 } });
+    const call = node.command(send(bytes('v1')));
+    expect(call.result).toEqual({ ok: true, value: { kind: 'user-event', time: 1 } });
     expect(told(node)).toEqual(['deploy:v1']);
     expect(node.engine.stats().eventTime).toBe(2);
     node.advance(1000);
-    expect(node.sentSerf('user-event')[0]).toMatchObject({
+    expect(node.sentOf('user-event')[0]).toMatchObject({
       time: 1,
       name: 'deploy',
       coalesce: true,
@@ -42,7 +44,7 @@ describe('a user event', () => {
   it('is delivered and forwarded once, however often it arrives', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    for (let copy = 0; copy < 5; copy += 1) node.hearSerf('b', event('deploy', 7));
+    for (let copy = 0; copy < 5; copy += 1) node.hear('b', event('deploy', 7));
     expect(told(node)).toEqual(['deploy:']);
     expect(node.engine.stats().eventQueue).toBe(1);
   });
@@ -55,7 +57,7 @@ describe('a user event', () => {
       ['b', '1'],
       ['a', '1'],
     ] as const) {
-      node.hearSerf('b', event(name, 7, payload));
+      node.hear('b', event(name, 7, payload));
     }
     expect(told(node)).toEqual(['a:1', 'a:2', 'b:1']);
   });
@@ -63,8 +65,8 @@ describe('a user event', () => {
   it('from before the window is neither delivered nor forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', event('new', 1000));
-    node.hearSerf('b', event('old', 400));
+    node.hear('b', event('new', 1000));
+    node.hear('b', event('old', 400));
     expect(told(node)).toEqual(['new:']);
     expect(node.engine.stats().eventQueue).toBe(1);
   });
@@ -74,7 +76,7 @@ describe('a user event', () => {
   // the encoded event.
   it('that is too large is refused at the call, not queued for ever', () => {
     const refusal = (node: Harness, size: number): unknown => {
-      const result = node.result(node.command(send(new Uint8Array(size), 'x')));
+      const { result } = node.command(send(new Uint8Array(size), 'x'));
       return result?.ok === false ? result.error.code : result?.ok;
     };
     expect(refusal(new Harness(), 470)).toBe(true);
@@ -97,8 +99,7 @@ const ask = (changes: Partial<Extract<Command, { kind: 'query' }>> = {}): Comman
   ...changes,
 });
 
-function summary(node: Harness, id: number) {
-  const result = node.result(id);
+function summary({ result }: Call) {
   return result?.ok === true && result.value.kind === 'query' ? result.value.summary : undefined;
 }
 
@@ -107,16 +108,16 @@ describe('a query of this node', () => {
   it('gathers one ack and one response a member, and ends when nobody is missing', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
-    const id = node.command(ask());
+    const call = node.command(ask());
     const query = asked(node);
     expect(query).toMatchObject({ name: 'load', flags: 1, sourceNode: 'a', port: 7946 });
     for (const from of ['a', 'b', 'c']) {
-      node.hearSerf(from, reply(query, from, undefined));
-      node.hearSerf(from, reply(query, from, undefined));
-      expect(summary(node, id)).toBeUndefined();
-      node.hearSerf(from, reply(query, from, `${from}!`));
+      node.hear(from, reply(query, from, undefined));
+      node.hear(from, reply(query, from, undefined));
+      expect(summary(call)).toBeUndefined();
+      node.hear(from, reply(query, from, `${from}!`));
     }
-    expect(summary(node, id)).toEqual({
+    expect(summary(call)).toEqual({
       expected: ['a', 'b', 'c'],
       acks: ['a', 'b', 'c'],
       responses: ['a', 'b', 'c'],
@@ -140,20 +141,20 @@ describe('a query of this node', () => {
       { kind: 'tag', tag: 'role', expression: '^w' },
       { kind: 'nodes', names: ['a', 'b', 'c'] },
     ] as const;
-    const id = node.command(ask({ filters, requestAck: false }));
-    node.hearSerf('b', reply(asked(node), 'b', 'yes'));
-    expect(summary(node, id)).toMatchObject({ expected: ['b'], end: 'answered' });
+    const call = node.command(ask({ filters, requestAck: false }));
+    node.hear('b', reply(asked(node), 'b', 'yes'));
+    expect(summary(call)).toMatchObject({ expected: ['b'], end: 'answered' });
   });
 
   it('ends at its deadline, and ignores later answers', () => {
     const node = new Harness({ probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'));
-    const id = node.command(ask({ timeoutMs: 700 }));
+    const call = node.command(ask({ timeoutMs: 700 }));
     const query = asked(node);
-    node.hearSerf('b', reply(query, 'b', undefined));
+    node.hear('b', reply(query, 'b', undefined));
     node.advance(700);
-    expect(summary(node, id)).toMatchObject({ acks: ['b'], responses: [], end: 'timeout' });
-    node.hearSerf('b', reply(query, 'b', 'late'));
+    expect(summary(call)).toMatchObject({ acks: ['b'], responses: [], end: 'timeout' });
+    node.hear('b', reply(query, 'b', 'late'));
     expect(node.engine.stats().drops.late).toBe(1);
   });
 
@@ -167,34 +168,34 @@ describe('a query of this node', () => {
   it('can be ended by the asker, and accepts only answers with its id', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    const id = node.command(ask());
+    const call = node.command(ask());
     const query = asked(node);
-    node.hearSerf('b', { ...reply(query, 'b', 'forged'), id: query.id + 1 });
-    node.command({ kind: 'end-query', command: id });
-    expect(summary(node, id)).toMatchObject({ responses: [], end: 'ended' });
+    node.hear('b', { ...reply(query, 'b', 'forged'), id: query.id + 1 });
+    node.command({ kind: 'end-query', command: call.id });
+    expect(summary(call)).toMatchObject({ responses: [], end: 'ended' });
   });
 
   it('that is a ping ends when all acks have arrived', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    const id = node.command(ask({ name: '_serf_ping', payload: new Uint8Array(0) }));
+    const call = node.command(ask({ name: '_serf_ping', payload: new Uint8Array(0) }));
     const query = asked(node);
-    for (const from of ['a', 'b']) node.hearSerf(from, reply(query, from, undefined));
-    expect(summary(node, id)?.end).toBe('answered');
+    for (const from of ['a', 'b']) node.hear(from, reply(query, from, undefined));
+    expect(summary(call)?.end).toBe('answered');
   });
 
   it('with a reserved internal name is refused', () => {
     const node = new Harness();
     for (const name of ['_serf_use-key', '_serf_x', '_serf_ping']) {
-      const result = node.result(node.command(ask({ name })));
+      const { result } = node.command(ask({ name }));
       expect(result?.ok === false && result.error.code).toBe('ERR_OPTION');
     }
   });
 
   it('that is too large is refused with ERR_QUERY_SIZE', () => {
     const node = new Harness();
-    const id = node.command(ask({ payload: new Uint8Array(1100) }));
-    const result = node.result(id);
+    const call = node.command(ask({ payload: new Uint8Array(1100) }));
+    const { result } = call;
     expect(result?.ok === false && result.error.code).toBe('ERR_QUERY_SIZE');
   });
 });
@@ -207,16 +208,16 @@ describe('a query from another node', () => {
   it('is delivered once, acknowledged if asked, answered once, and forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', heard({ flags: 1 }));
-    node.hearSerf('b', heard({ flags: 1 }));
+    node.hear('b', heard({ flags: 1 }));
+    node.hear('b', heard({ flags: 1 }));
     const [question] = questions(node);
     expect(questions(node)).toHaveLength(1);
     expect(question).toMatchObject({ name: 'load', from: 'b', deadlineAt: node.now + 1000 });
     const answer = { kind: 'respond', query: question?.id ?? 0, payload: bytes('0.5') } as const;
-    expect(node.result(node.command(answer))?.ok).toBe(true);
-    const again = node.result(node.command(answer));
+    expect(node.command(answer).result?.ok).toBe(true);
+    const again = node.command(answer).result;
     expect(again?.ok === false && again.error.code).toBe('ERR_QUERY_CLOSED');
-    expect(node.sentSerf('query-response').map(({ flags }) => flags)).toEqual([1, 0]);
+    expect(node.sentOf('query-response').map(({ flags }) => flags)).toEqual([1, 0]);
     expect(node.engine.stats()).toMatchObject({ queryQueue: 1, queryTime: 6 });
   });
 
@@ -224,9 +225,9 @@ describe('a query from another node', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const filters = [codec.encodeFilter({ kind: 'nodes', names: ['b'] })];
-    node.hearSerf('b', heard({ filters, flags: 1 }));
+    node.hear('b', heard({ filters, flags: 1 }));
     expect(questions(node)).toHaveLength(0);
-    expect(node.sentSerf('query-response')).toHaveLength(0);
+    expect(node.sentOf('query-response')).toHaveLength(0);
     expect(node.engine.stats().queryQueue).toBe(1);
   });
 
@@ -234,40 +235,40 @@ describe('a query from another node', () => {
   it('that forbids forwarding is not forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
-    node.hearSerf('b', heard({ flags: 2 }));
+    node.hear('b', heard({ flags: 2 }));
     expect(questions(node)).toHaveLength(1);
     expect(node.engine.stats().queryQueue).toBe(0);
   });
 
   it('is told apart from others of the same time by its id, and dropped if it is older than the window', () => {
     const node = new Harness();
-    node.hearSerf('b', heard({ id: 1 }));
-    node.hearSerf('b', heard({ id: 2 }));
-    node.hearSerf('b', heard({ id: 1 }));
+    node.hear('b', heard({ id: 1 }));
+    node.hear('b', heard({ id: 2 }));
+    node.hear('b', heard({ id: 1 }));
     expect(questions(node)).toHaveLength(2);
-    node.hearSerf('b', heard({ time: 1000 }));
-    node.hearSerf('b', heard({ time: 400 }));
+    node.hear('b', heard({ time: 1000 }));
+    node.hear('b', heard({ time: 400 }));
     expect(questions(node)).toHaveLength(3);
   });
 
   it('cannot be answered after its deadline, or with too large a payload', () => {
     const node = new Harness();
-    node.hearSerf('b', heard());
+    node.hear('b', heard());
     const query = questions(node)[0]?.id ?? 0;
     const large = node.command({ kind: 'respond', query, payload: new Uint8Array(1024) });
-    const refused = node.result(large);
+    const refused = large.result;
     expect(refused?.ok === false && refused.error.code).toBe('ERR_RESPONSE_SIZE');
     node.advance(1001);
-    const late = node.result(node.command({ kind: 'respond', query, payload: bytes('x') }));
+    const late = node.command({ kind: 'respond', query, payload: bytes('x') }).result;
     expect(late?.ok === false && late.error.code).toBe('ERR_QUERY_CLOSED');
   });
 
   it('with a relay factor is answered through others as well', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'), alive('d'));
-    node.hearSerf('b', heard({ flags: 1, relayFactor: 2 }));
-    expect(node.sentSerf('query-response')).toHaveLength(1);
-    const relays = node.sentSerf('relay');
+    node.hear('b', heard({ flags: 1, relayFactor: 2 }));
+    expect(node.sentOf('query-response')).toHaveLength(1);
+    const relays = node.sentOf('relay');
     expect(relays).toHaveLength(2);
     expect(relays[0]).toMatchObject({ destinationName: 'b', destinationPort: 7946 });
   });
@@ -275,7 +276,7 @@ describe('a query from another node', () => {
   it('relayed through this node is forwarded unchanged to its destination', () => {
     const node = new Harness();
     const message = codec.encodeSerf(reply(heard(), 'c', 'hello'));
-    node.hearSerf('c', {
+    node.hear('c', {
       kind: 'relay',
       destinationAddress: Uint8Array.of(127, 0, 0, 2),
       destinationPort: 99,

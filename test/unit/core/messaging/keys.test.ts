@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Query } from '../../../../src/model/messages/serf-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 import { asked, heard, reply } from '../../../support/engine/query-messages.ts';
 
 describe('a key operation', () => {
@@ -26,16 +27,13 @@ describe('a key operation', () => {
       key: new Uint8Array(0),
       relayFactor: 0,
     } as const;
-    const id = node.command(list);
+    const call = node.command(list);
     const query = asked(node);
     expect(query.name).toBe('_serf_list-keys');
-    node.hearSerf('a', response(query, 'a', { keys: ['x', 'y'], primaryKey: 'x' }));
-    node.hearSerf(
-      'b',
-      response(query, 'b', { keys: ['x'], primaryKey: 'x', message: 'truncated' }),
-    );
-    node.hearSerf('c', response(query, 'c', { result: false, message: 'no' }));
-    const result = node.result(id);
+    node.hear('a', response(query, 'a', { keys: ['x', 'y'], primaryKey: 'x' }));
+    node.hear('b', response(query, 'b', { keys: ['x'], primaryKey: 'x', message: 'truncated' }));
+    node.hear('c', response(query, 'c', { result: false, message: 'no' }));
+    const { result } = call;
     expect(result?.ok === true && result.value).toEqual({
       kind: 'keys',
       operation: 'list',
@@ -65,11 +63,11 @@ describe('a key operation', () => {
       key: new Uint8Array(16),
       relayFactor: 0,
     } as const;
-    const id = node.command(use);
+    const call = node.command(use);
     const query = asked(node);
-    node.hearSerf('a', response(query, 'a', {}));
+    node.hear('a', response(query, 'a', {}));
     node.advance(10_000);
-    const result = node.result(id);
+    const { result } = call;
     expect(result?.ok === true && result.value).toMatchObject({ responses: 1, silent: ['b'] });
   });
 });
@@ -79,7 +77,7 @@ describe('a key query', () => {
     heard({ name, payload: codec.encodeSerf({ kind: 'key-request', key }) });
 
   function answered(node: Harness) {
-    const payload = node.sentSerf('query-response')[0]?.payload ?? new Uint8Array(0);
+    const payload = node.sentOf('query-response')[0]?.payload ?? new Uint8Array(0);
     const decoded = codec.decodeSerf(payload);
     return decoded.ok && decoded.value.kind === 'key-response' ? decoded.value : undefined;
   }
@@ -95,28 +93,28 @@ describe('a key query', () => {
     };
     const harness = (): Harness => new Harness({}, { keyring });
     const one = harness();
-    one.hearSerf('b', keyQuery('_serf_install-key'));
+    one.hear('b', keyQuery('_serf_install-key'));
     expect(calls).toEqual(['install 16']);
     expect(answered(one)).toMatchObject({ result: true, message: '' });
     expect(one.outputs.filter((output) => output.kind === 'query')).toHaveLength(0);
     const two = harness();
-    two.hearSerf('b', keyQuery('_serf_use-key'));
+    two.hear('b', keyQuery('_serf_use-key'));
     expect(answered(two)).toMatchObject({
       result: false,
       message: expect.stringContaining('not in'),
     });
     const three = harness();
-    three.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
+    three.hear('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
     expect(answered(three)).toMatchObject({ keys: ['primary', 'other'], primaryKey: 'primary' });
     expect(answered(three)).not.toHaveProperty('wasStartedWith');
     const four = harness();
-    four.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(32)));
+    four.hear('b', keyQuery('_serf_list-keys', new Uint8Array(32)));
     expect(answered(four)).toMatchObject({ primaryKey: 'primary', wasStartedWith: false });
   });
 
   it('without encryption, or without a request in it, is answered with a failure', () => {
     const plain = new Harness();
-    plain.hearSerf('b', keyQuery('_serf_remove-key'));
+    plain.hear('b', keyQuery('_serf_remove-key'));
     expect(answered(plain)).toMatchObject({
       result: false,
       message: expect.stringMatching(/not enabled/),
@@ -131,7 +129,7 @@ describe('a key query', () => {
     // What ends a Go process is a failure here; no Folkmoot node could send the empty ones.
     for (const payload of [Uint8Array.of(7), Uint8Array.of(7, 0xc1), Uint8Array.of(6, 0x80)]) {
       const node = new Harness({}, { keyring });
-      node.hearSerf('b', heard({ name: '_serf_use-key', payload }));
+      node.hear('b', heard({ name: '_serf_use-key', payload }));
       expect(answered(node)?.result).toBe(false);
     }
   });
@@ -146,7 +144,7 @@ describe('a key query', () => {
       wasStartedWith: () => undefined,
     };
     const node = new Harness({}, { keyring });
-    node.hearSerf('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
+    node.hear('b', keyQuery('_serf_list-keys', new Uint8Array(0)));
     expect(answered(node)?.keys).toHaveLength(17);
     expect(answered(node)?.message).toBe(
       'truncated key list response, showing first 17 of 50 keys',

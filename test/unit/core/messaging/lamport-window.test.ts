@@ -6,7 +6,7 @@ import { EventCopies, sendersMax } from '../../../../src/core/messaging/event-co
 import { LamportWindow, windowBytesMax } from '../../../../src/core/messaging/lamport-window.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { cases } from '../../../support/runner/cases.ts';
-import { addressOf, eventAt } from '../../../support/engine/scene-messages.ts';
+import { addressOf, eventAt } from '../../../support/engine/messages.ts';
 
 interface Item {
   readonly id: number;

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { Harness, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import type { Call } from '../../../support/engine/harness.ts';
+import { alive } from '../../../support/engine/messages.ts';
 
-const emit = (node: Harness, number: number): number =>
+const emit = (node: Harness, number: number): Call =>
   node.command({
     kind: 'user-event',
     name: `event ${number}`,
@@ -10,7 +12,7 @@ const emit = (node: Harness, number: number): number =>
   });
 
 /** A node that has said so much at once that the members cannot be told of more yet. */
-function congested(): { readonly node: Harness; readonly commands: readonly number[] } {
+function congested(): { readonly node: Harness; readonly commands: readonly Call[] } {
   const node = new Harness({ probeIntervalMs: 10_000_000 });
   node.hear('b', alive('b'), alive('c'), alive('d'));
   node.advance(10_000);
@@ -22,26 +24,26 @@ function congested(): { readonly node: Harness; readonly commands: readonly numb
 describe('events of this node', () => {
   it('wait until those before them are out, and keep their order', () => {
     const { node, commands } = congested();
-    const answered = commands.filter((id) => node.result(id) !== undefined);
+    const answered = commands.filter((call) => call.result !== undefined);
     expect(answered.length).toBeLessThan(commands.length);
     expect(answered).toEqual(commands.slice(0, answered.length));
     node.advance(5_000);
-    const results = commands.map((id) => node.result(id));
+    const results = commands.map((call) => call.result);
     expect(results.every((result) => result?.ok)).toBe(true);
-    const names = node.sentSerf('user-event').map(({ name }) => name);
+    const names = node.sentOf('user-event').map(({ name }) => name);
     expect([...new Set(names)]).toEqual(commands.map((_, number) => `event ${number}`));
   });
 
   it('never wait at a node that is alone', () => {
     const node = new Harness();
     const commands = Array.from({ length: 400 }, (_, number) => emit(node, number));
-    expect(commands.every((id) => node.result(id)?.ok)).toBe(true);
+    expect(commands.every((call) => call.result?.ok)).toBe(true);
   });
 
   it('are refused once too many wait', () => {
     const { node } = congested();
     const late = Array.from({ length: 1_000 }, (_, number) => emit(node, 400 + number));
-    expect(node.result(late.at(-1) ?? 0)).toMatchObject({
+    expect(late.at(-1)?.result).toMatchObject({
       ok: false,
       error: { code: 'ERR_OVERLOAD', details: { eventsWaitingMax: 512 } },
     });
@@ -50,7 +52,7 @@ describe('events of this node', () => {
   it('that wait when the node leaves are refused with its state', () => {
     const { node, commands } = congested();
     node.command({ kind: 'leave' });
-    expect(node.result(commands.at(-1) ?? 0)).toMatchObject({
+    expect(commands.at(-1)?.result).toMatchObject({
       ok: false,
       error: { code: 'ERR_STATE' },
     });

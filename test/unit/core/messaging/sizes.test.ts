@@ -2,9 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { userEventBytesHardMax } from '../../../../src/model/messages/message-bounds.ts';
-import { eventAt, queryOf, stateOf } from '../../../support/engine/scene-messages.ts';
-import { Scene, outcomeOf } from '../../../support/engine/scene.ts';
-import type { Call } from '../../../support/engine/scene.ts';
+import { eventAt, queryOf, stateOf } from '../../../support/engine/messages.ts';
+import { Harness, outcomeOf } from '../../../support/engine/harness.ts';
+import type { Call } from '../../../support/engine/harness.ts';
 
 const kinds = {
   'user-event': { option: 'userEventBytesMax', code: 'ERR_EVENT_SIZE' },
@@ -12,12 +12,12 @@ const kinds = {
   'query-response': { option: 'queryResponseBytesMax', code: 'ERR_RESPONSE_SIZE' },
 } as const;
 
-function send(scene: Scene, kind: keyof typeof kinds, bytes: number): Call {
+function send(harness: Harness, kind: keyof typeof kinds, bytes: number): Call {
   const [name, payload] = ['big', new Uint8Array(bytes)];
-  if (kind === 'user-event') return scene.command({ kind, name, payload, coalesce: false });
-  if (kind === 'query-response') return scene.command({ kind: 'respond', query: 1, payload });
+  if (kind === 'user-event') return harness.command({ kind, name, payload, coalesce: false });
+  if (kind === 'query-response') return harness.command({ kind: 'respond', query: 1, payload });
   const rest = { filters: [], requestAck: false, relayFactor: 0, timeoutMs: 100 };
-  return scene.command({ kind, name, payload, ...rest });
+  return harness.command({ kind, name, payload, ...rest });
 }
 
 /** The bytes that a packet of 1,400 has left beside the headers of one broadcast. */
@@ -40,20 +40,22 @@ it.each([
   'the largest message that the error allows is sent, and one more byte is refused: %j',
   ({ kind, limit, packetBytesMax, bytesMax, raise }) => {
     const { option, code } = kinds[kind];
-    const scene = new Scene({ [option]: limit, packetBytesMax }).meet('b').enter();
-    scene.hear(queryOf({ flags: 2 }));
-    const { result } = send(scene, kind, 20_000);
+    const harness = Harness.withPeers({ [option]: limit, packetBytesMax })
+      .meet('b')
+      .enter();
+    harness.hear('w', queryOf({ flags: 2 }));
+    const { result } = send(harness, kind, 20_000);
     const error = result?.ok === false ? result.error : undefined;
     expect(error).toMatchObject({ code, details: { bytesMax } });
     const remedy = { limit: option, packet: 'packetBytesMax', none: undefined }[raise];
     expect(/raise (\w+)/.exec(error?.message ?? '')?.[1]).toBe(remedy);
 
     const largest = 20_000 - Number(error?.details['bytes']) + bytesMax;
-    expect(outcomeOf(send(scene, kind, largest + 1))).toBe(code);
-    const call = send(scene, kind, largest);
-    scene.advance(500);
+    expect(outcomeOf(send(harness, kind, largest + 1))).toBe(code);
+    const call = send(harness, kind, largest);
+    harness.advance(500);
     expect(outcomeOf(call)).toBe('ok');
-    expect(new Set(scene.sent(kind).map(({ payload }) => payload?.length))).toEqual(
+    expect(new Set(harness.sends(kind).map(({ payload }) => payload?.length))).toEqual(
       new Set([largest]),
     );
   },
@@ -67,14 +69,14 @@ it.each([
 ])(
   'a push/pull delivers an event up to Serf’s limit, and it is gossiped only if it fits a packet: %j',
   ({ bytes, isDelivered, isGossiped }) => {
-    const scene = new Scene().meet('b').enter();
-    scene.hear(eventAt(1));
+    const harness = Harness.withPeers().meet('b').enter();
+    harness.hear('w', eventAt(1));
     const events = [{ name: 'big', payload: new Uint8Array(bytes - 3) }];
-    scene.merge(stateOf([], { eventTime: 2, events: [{ time: 1, events }] }));
-    scene.advance(3_000);
-    expect(scene.outputs('user-event')).toHaveLength(isDelivered ? 2 : 1);
-    expect(scene.drops).toEqual(isDelivered ? {} : { 'too-large': 1 });
-    expect(scene.sent('user-event').some(({ name }) => name === 'big')).toBe(isGossiped);
-    expect(scene.engine.queueSizes.eventQueue).toBe(0);
+    harness.merge(stateOf([], { eventTime: 2, events: [{ time: 1, events }] }));
+    harness.advance(3_000);
+    expect(harness.outputsOf('user-event')).toHaveLength(isDelivered ? 2 : 1);
+    expect(harness.drops).toEqual(isDelivered ? {} : { 'too-large': 1 });
+    expect(harness.sends('user-event').some(({ name }) => name === 'big')).toBe(isGossiped);
+    expect(harness.engine.queueSizes.eventQueue).toBe(0);
   },
 );

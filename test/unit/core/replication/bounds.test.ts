@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 import { capable, epoch, openRegistry, outcome, put, viewOf, withPeer } from './wires.ts';
 
 describe('requests for the outputs of its own checks', () => {
@@ -8,8 +9,8 @@ describe('requests for the outputs of its own checks', () => {
     const node = withPeer();
     const ask = () => node.command({ kind: 'fetch-outputs', owner: 'a', id: 'web' });
     const pending = Array.from({ length: 256 }, ask);
-    expect(pending.filter((id) => node.result(id) !== undefined)).toEqual([]);
-    expect(outcome(node.result(ask()))).toMatchObject({ code: 'ERR_OVERLOAD' });
+    expect(pending.filter((call) => call.result !== undefined)).toEqual([]);
+    expect(outcome(ask().result)).toMatchObject({ code: 'ERR_OVERLOAD' });
   });
 });
 
@@ -18,43 +19,41 @@ describe('data that is too large for any message', () => {
     const node = withPeer();
     const name = 'l'.repeat(300);
     node.hear('c', { ...capable('c', epoch), node: name });
-    node.hearSerf('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128).fill(1) });
+    node.hear('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128).fill(1) });
     node.advance(5_000);
     expect(viewOf(node).head(name)).toBeUndefined();
     expect(viewOf(node).stats().peers).toBe(1);
-    const id = node.command({ kind: 'fetch-outputs', owner: name, id: 'web' });
-    expect(outcome(node.result(id))).toMatchObject({ code: 'ERR_OPTION' });
+    const call = node.command({ kind: 'fetch-outputs', owner: name, id: 'web' });
+    expect(outcome(call.result)).toMatchObject({ code: 'ERR_OPTION' });
   });
 
-  it('is refused: ids that are empty or too long, and records over 4,096 bytes', () => {
+  it('is refused: calls that are empty or too long, and records over 4,096 bytes', () => {
     const node = withPeer({ recordBytesMax: 9_000 });
     for (const id of ['', 'x'.repeat(256), 'ä'.repeat(128)]) {
       const asked = node.command({ kind: 'fetch-outputs', owner: 'b', id });
-      expect(outcome(node.result(asked))).toMatchObject({ details: { option: 'id' } });
+      expect(outcome(asked.result)).toMatchObject({ details: { option: 'id' } });
       const set = put(node, { [id]: 'text' });
-      expect(outcome(node.result(set))).toMatchObject({ details: { option: 'id' } });
+      expect(outcome(set.result)).toMatchObject({ details: { option: 'id' } });
     }
-    expect(outcome(node.result(put(node, { web: 'x'.repeat(4_097) })))).toMatchObject({
+    expect(outcome(put(node, { web: 'x'.repeat(4_097) }).result)).toMatchObject({
       code: 'ERR_SERVICE_LIMIT',
       message: expect.stringMatching(/register less$/),
       details: { max: 4_096 },
     });
-    expect(outcome(node.result(put(node, { ['ä'.repeat(127)]: 'x'.repeat(4_096) })))).toMatchObject(
-      {
-        complete: true,
-      },
-    );
+    expect(outcome(put(node, { ['ä'.repeat(127)]: 'x'.repeat(4_096) }).result)).toMatchObject({
+      complete: true,
+    });
     node.advance(1_000);
   });
 
   it('is refused: a registry of a node whose own name is too long, or with an invalid epoch', () => {
     const long = new Harness({ name: 'n'.repeat(256) });
-    expect(outcome(long.result(openRegistry(long, epoch)))).toMatchObject({
+    expect(outcome(openRegistry(long, epoch).result)).toMatchObject({
       details: { option: 'name' },
     });
     for (const wrong of [-1, 1.5, NaN, 2 ** 53]) {
       const node = new Harness();
-      expect(outcome(node.result(openRegistry(node, wrong)))).toMatchObject({
+      expect(outcome(openRegistry(node, wrong).result)).toMatchObject({
         details: { option: 'epoch' },
       });
       expect(node.engine.catalogue).toBeUndefined();

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { capabilityOf } from '../../../../src/catalogue/capability.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 import {
   deltas,
   epoch,
@@ -26,7 +27,7 @@ describe('a catalogue that is not open', () => {
   it('ignores the catalogue’s messages, and answers no stream', () => {
     const node = new Harness();
     node.hear('b', capable('b', epoch));
-    node.hearSerf('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
+    node.hear('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
     const payload = codec.encodeSerf({ kind: 'catalogue-pull', isComplete: true, heads: [] });
     const message = { kind: 'user', payload } as const;
     const from = addressOf('b');
@@ -39,12 +40,12 @@ describe('a catalogue that is not open', () => {
 
   it('refuses commands until it is opened, and then refuses a second opening', () => {
     const node = new Harness();
-    expect(outcome(node.result(put(node, { a: 'x' })))).toMatchObject({ code: 'ERR_STATE' });
-    expect(outcome(node.result(openRegistry(node, epoch)))).toEqual({
+    expect(outcome(put(node, { a: 'x' }).result)).toMatchObject({ code: 'ERR_STATE' });
+    expect(outcome(openRegistry(node, epoch).result)).toEqual({
       kind: 'open-catalogue',
       epoch,
     });
-    expect(outcome(node.result(openRegistry(node, epoch)))).toMatchObject({ code: 'ERR_STATE' });
+    expect(outcome(openRegistry(node, epoch).result)).toMatchObject({ code: 'ERR_STATE' });
   });
 });
 
@@ -67,7 +68,7 @@ describe('the capability tag', () => {
 
   it('must fit beside the other tags', () => {
     const node = new Harness({ tags: new Map([['role', 'x'.repeat(495)]]) });
-    expect(outcome(node.result(openRegistry(node, epoch)))).toMatchObject({
+    expect(outcome(openRegistry(node, epoch).result)).toMatchObject({
       code: 'ERR_TAGS_SIZE',
     });
     expect(node.engine.catalogue).toBeUndefined();
@@ -92,8 +93,8 @@ describe('the capability tag', () => {
 describe('own changes', () => {
   it('are counted, reported at once, and pushed within 20 ms and as often as a broadcast', () => {
     const node = withPeer();
-    const id = put(node, { web: 'one' });
-    expect(outcome(node.result(id))).toEqual({ kind: 'put-services', version: 1, complete: true });
+    const call = put(node, { web: 'one' });
+    expect(outcome(call.result)).toEqual({ kind: 'put-services', version: 1, complete: true });
     expect(node.outputs).toContainEqual({ kind: 'catalogue-changed', owner: 'a' });
     node.advance(20);
     expect(catalogueSent(node, 'catalogue-deltas')).toHaveLength(1);
@@ -113,9 +114,9 @@ describe('own changes', () => {
     const third = put(node, { web: '3' });
     const fourth = put(node, { web: '4', log: 'x' }, true);
     expect(known(node, 'a')).toEqual({ web: '4', log: 'x' });
-    expect(outcome(node.result(third))).toMatchObject({ version: 3, complete: true });
+    expect(outcome(third.result)).toMatchObject({ version: 3, complete: true });
     node.advance(3_000);
-    expect([pushes(), node.result(fourth)]).toEqual([told, undefined]);
+    expect([pushes(), fourth.result]).toEqual([told, undefined]);
     node.advance(5_000);
     expect(pushes()).toBeGreaterThan(told);
   });
@@ -123,8 +124,8 @@ describe('own changes', () => {
   it('that would pass a limit are refused whole, with the limit and its value', () => {
     const node = withPeer({ servicesPerNodeMax: 2 });
     put(node, { a: '1' });
-    const id = put(node, { b: '2', c: '3' });
-    expect(outcome(node.result(id))).toMatchObject({
+    const call = put(node, { b: '2', c: '3' });
+    expect(outcome(call.result)).toMatchObject({
       code: 'ERR_SERVICE_LIMIT',
       details: { limit: 'servicesPerNodeMax', value: 3, max: 2 },
     });
@@ -133,35 +134,35 @@ describe('own changes', () => {
 
   it('can be awaited until they were sent as often as planned', () => {
     const node = withPeer();
-    const id = put(node, { web: 'one' }, true);
+    const call = put(node, { web: 'one' }, true);
     node.advance(500);
-    expect(node.result(id)).toBeUndefined();
+    expect(call.result).toBeUndefined();
     node.advance(1_000);
-    expect(outcome(node.result(id))).toMatchObject({ version: 1, complete: true });
+    expect(outcome(call.result)).toMatchObject({ version: 1, complete: true });
   });
 
   it('are not awaited without peers, nor for longer than the broadcast timeout', () => {
     const alone = new Harness();
     openRegistry(alone, epoch);
-    expect(outcome(alone.result(put(alone, { web: '1' }, true)))).toMatchObject({ complete: true });
+    expect(outcome(put(alone, { web: '1' }, true).result)).toMatchObject({ complete: true });
     const held = withPeer({ bytesPerSecondMax: 0.001, burstBytesMax: 1 });
     put(held, { web: '1' });
     held.advance(100);
-    const id = put(held, { web: '2' }, true);
+    const call = put(held, { web: '2' }, true);
     held.advance(4_900);
-    expect(held.result(id)).toBeUndefined();
+    expect(call.result).toBeUndefined();
     held.advance(200);
-    expect(outcome(held.result(id))).toMatchObject({ version: 2, complete: false });
+    expect(outcome(call.result)).toMatchObject({ version: 2, complete: false });
   });
 
   it('are answered at their deadline even if the node has left meanwhile', () => {
     const node = withPeer({ bytesPerSecondMax: 0.001, burstBytesMax: 1 });
     put(node, { web: '1' });
     node.advance(100);
-    const id = put(node, { web: '2' }, true);
+    const call = put(node, { web: '2' }, true);
     node.command({ kind: 'leave' });
     node.advance(5_100);
-    expect(outcome(node.result(id))).toMatchObject({ version: 2, complete: false });
+    expect(outcome(call.result)).toMatchObject({ version: 2, complete: false });
   });
 
   it('wait for the budget, while digests do not', () => {
@@ -191,27 +192,27 @@ describe('a change that another node pushes', () => {
     const node = withPeer();
     node.hear('c', capable('c', epoch));
     node.clear();
-    node.hearSerf('b', deltas(complete('c', epoch, { web: 'one' })));
+    node.hear('b', deltas(complete('c', epoch, { web: 'one' })));
     expect(node.outputs).toContainEqual({ kind: 'catalogue-changed', owner: 'c' });
     expect(known(node, 'c')).toEqual({ web: 'one' });
     node.advance(20);
     expect(catalogueSent(node, 'catalogue-deltas')[0]?.deltas[0]?.owner).toBe('c');
     node.clear();
-    node.hearSerf('b', deltas(complete('c', epoch, { web: 'one' })));
+    node.hear('b', deltas(complete('c', epoch, { web: 'one' })));
     expect(node.outputs).toEqual([]);
   });
 
   it('is ignored for strangers, members without a registry, and members that have left', () => {
     const node = withPeer();
     node.hear('b', alive('c'));
-    for (const owner of ['c', 'd']) node.hearSerf('b', deltas(complete(owner, epoch, { x: 'y' })));
+    for (const owner of ['c', 'd']) node.hear('b', deltas(complete(owner, epoch, { x: 'y' })));
     expect([...viewOf(node).heads()].map(({ owner }) => owner).sort()).toEqual(['a', 'b']);
   });
 
   it('with a gap before it is requested from its sender, after a moment', () => {
     const node = withPeer();
     const delta = { owner: 'b', epoch, from: 3, to: 4, entries: [] };
-    node.hearSerf('b', deltas(delta));
+    node.hear('b', deltas(delta));
     expect(pulls(node)).toEqual([]);
     node.advance(60);
     expect(pulls(node)).toMatchObject([
@@ -226,8 +227,8 @@ describe('a change that another node pushes', () => {
 
   it('may fill a gap before it is asked for', () => {
     const node = withPeer();
-    node.hearSerf('b', deltas({ owner: 'b', epoch, from: 1, to: 2, entries: [] }));
-    node.hearSerf('b', deltas({ ...complete('b', epoch, { web: 'one' }), to: 2 }));
+    node.hear('b', deltas({ owner: 'b', epoch, from: 1, to: 2, entries: [] }));
+    node.hear('b', deltas({ ...complete('b', epoch, { web: 'one' }), to: 2 }));
     node.advance(500);
     expect(pulls(node)).toEqual([]);
   });
@@ -236,7 +237,7 @@ describe('a change that another node pushes', () => {
 describe('members', () => {
   const taken = (): Harness => {
     const node = withPeer();
-    node.hearSerf('b', deltas(complete('b', epoch, { web: 'one' })));
+    node.hear('b', deltas(complete('b', epoch, { web: 'one' })));
     node.clear();
     return node;
   };
@@ -254,7 +255,7 @@ describe('members', () => {
 
   it('that leave take their services with them', () => {
     const node = taken();
-    node.hearSerf('b', { kind: 'leave-intent', node: 'b', time: 50, prune: false });
+    node.hear('b', { kind: 'leave-intent', node: 'b', time: 50, prune: false });
     node.hear('b', { kind: 'dead', incarnation: 1, node: 'b', from: 'b' });
     expect(node.outputs).toContainEqual({ kind: 'catalogue-changed', owner: 'b' });
     expect(viewOf(node).head('b')).toBeUndefined();
@@ -267,7 +268,7 @@ describe('members', () => {
     expect(known(node, 'b')).toEqual({});
     expect(viewOf(node).head('b')).toEqual({ owner: 'b', epoch: epoch + 5, version: 0 });
     expect(node.outputs).toContainEqual({ kind: 'catalogue-changed', owner: 'b' });
-    node.hearSerf('b', deltas({ ...complete('b', epoch, { web: 'old' }), to: 9 }));
+    node.hear('b', deltas({ ...complete('b', epoch, { web: 'old' }), to: 9 }));
     expect(known(node, 'b')).toEqual({});
   });
 

@@ -4,7 +4,9 @@ import { describe, expect, it } from 'vitest';
 
 import type { CatalogueDeltas } from '../../../../src/model/messages/catalogue-message.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import type { Call } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 import {
   Wires,
   capable,
@@ -20,8 +22,8 @@ import {
 
 const quiet = { probeIntervalMs: 1e9 };
 
-function isAnswered(node: Harness, command: number): boolean {
-  return node.outputs.some((output) => output.kind === 'answered' && output.id === command);
+function isAnswered({ result }: Call): boolean {
+  return result !== undefined;
 }
 
 /** A node that has just met these peers, and waits for their services. */
@@ -49,7 +51,7 @@ function waiting(...peers: readonly string[]) {
       },
     };
   };
-  return { node, next, isDone: () => isAnswered(node, command) };
+  return { node, next, isDone: () => isAnswered(command) };
 }
 
 describe('a node that catches up', () => {
@@ -57,7 +59,7 @@ describe('a node that catches up', () => {
     const node = new Harness(quiet);
     node.hear('b', alive('b', 1));
     openRegistry(node, epoch);
-    expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
+    expect(isAnswered(node.command({ kind: 'sync-catalogue' }))).toBe(true);
   });
 
   it('asks at once, and needs only one answer from a peer that is complete', () => {
@@ -65,7 +67,7 @@ describe('a node that catches up', () => {
     expect(isDone()).toBe(false);
     next().answer({ ...deltas(complete('c', epoch, { web: '1' })), unsure: [] });
     expect([isDone(), known(node, 'c')]).toEqual([true, { web: '1' }]);
-    expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
+    expect(isAnswered(node.command({ kind: 'sync-catalogue' }))).toBe(true);
   });
 
   it('asks the owner itself for the services that the peer lacks', () => {
@@ -126,7 +128,7 @@ describe('a node that catches up', () => {
     for (let ms = 0; ms < 100; ms += 1) {
       wires.run(1);
       for (const [node, command] of waits) {
-        if (!isAnswered(node, command)) continue;
+        if (!isAnswered(command)) continue;
         expect(known(node, 'a')).toEqual({ web: '1' });
         waits.delete(node);
       }

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { capabilityOf } from '../../../../src/catalogue/capability.ts';
 import { catalogueDefaults } from '../../../../src/catalogue/settings.ts';
 import { codec } from '../../../../src/wire/codec.ts';
-import { Harness, addressOf } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import { addressOf } from '../../../support/engine/messages.ts';
 import {
   Wires,
   deltas,
@@ -29,7 +30,7 @@ describe('digests', () => {
     const digests = catalogueSent(node, 'catalogue-digest');
     expect(digests).toHaveLength(1);
     node.clear();
-    for (const digest of digests) node.hearSerf('b', digest);
+    for (const digest of digests) node.hear('b', digest);
     expect(node.outputs).toEqual([]);
   });
 
@@ -37,12 +38,12 @@ describe('digests', () => {
     const node = withPeer();
     put(node, { web: 'one' });
     node.clear();
-    node.hearSerf('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
+    node.hear('b', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
     const [notice] = catalogueSent(node, 'catalogue-notice');
     expect(notice?.isReply).toBe(false);
     expect(notice?.heads).toContainEqual({ owner: 'a', epoch, version: 1 });
     node.clear();
-    node.hearSerf('b', {
+    node.hear('b', {
       kind: 'catalogue-notice',
       isReply: false,
       heads: [
@@ -63,10 +64,10 @@ describe('digests', () => {
     for (let index = 0; index < 400; index += 1) {
       const name = `a-node-with-a-name-of-some-length-${index}`;
       node.hear('b', { ...capable('b', epoch), node: name, port: 1_000 + index });
-      node.hearSerf('b', deltas(complete(name, epoch, { web: 'one' })));
+      node.hear('b', deltas(complete(name, epoch, { web: 'one' })));
     }
     node.clear();
-    node.hearSerf('z', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
+    node.hear('z', { kind: 'catalogue-digest', hashes: new Uint8Array(128) });
     expect(node.outputs.filter(({ kind }) => kind === 'send')).toHaveLength(1);
     expect(pulls(node)).toEqual([]);
   });
@@ -129,7 +130,7 @@ describe('a pull', () => {
     for (const name of names) node.hear(name, capable(name, epoch));
     node.clear();
     for (const owner of names) {
-      node.hearSerf(owner, deltas({ owner, epoch, from: 3, to: 4, entries: [] }));
+      node.hear(owner, deltas({ owner, epoch, from: 3, to: 4, entries: [] }));
     }
     node.advance(500);
     expect(pulls(node)).toHaveLength(4);
@@ -145,7 +146,7 @@ describe('an own epoch that is lower than the one that the cluster knows', () =>
     put(node, { web: 'one' });
     node.clear();
     const later = epoch + 500;
-    node.hearSerf('b', {
+    node.hear('b', {
       kind: 'catalogue-notice',
       isReply: false,
       heads: [{ owner: 'a', epoch: later, version: 3 }],
@@ -167,11 +168,11 @@ describe('an own epoch that is lower than the one that the cluster knows', () =>
   it('is raised at most once a second, and never to an implausible value', () => {
     const node = withPeer();
     for (let step = 1; step <= 5; step += 1) {
-      node.hearSerf('b', deltas(complete('a', epoch + step * 100, { x: 'y' })));
+      node.hear('b', deltas(complete('a', epoch + step * 100, { x: 'y' })));
     }
     expect(viewOf(node).stats().epochRaises).toBe(1);
     node.advance(1_000);
-    node.hearSerf('b', deltas(complete('a', 2 ** 52, { x: 'y' })));
+    node.hear('b', deltas(complete('a', 2 ** 52, { x: 'y' })));
     expect(viewOf(node).stats().epochRaises).toBe(1);
   });
 });
@@ -219,7 +220,7 @@ describe('an engine that takes over from one that was lost', () => {
 describe('outputs of checks', () => {
   it('are asked of the owner on a stream', () => {
     const node = withPeer();
-    const id = node.command({ kind: 'fetch-outputs', owner: 'b', id: 'web' });
+    const call = node.command({ kind: 'fetch-outputs', owner: 'b', id: 'web' });
     const [exchange] = node.exchanges();
     expect(exchange?.to).toEqual(addressOf('b'));
     const payload = codec.encodeSerf({ kind: 'check-outputs-reply', body: bytes('fine') });
@@ -228,18 +229,18 @@ describe('outputs of checks', () => {
       exchange: exchange?.exchange ?? 0,
       message: { kind: 'user', payload },
     });
-    expect(outcome(node.result(id))).toEqual({ kind: 'fetch-outputs', body: bytes('fine') });
+    expect(outcome(call.result)).toEqual({ kind: 'fetch-outputs', body: bytes('fine') });
   });
 
   it('are not available from an owner that is unknown or does not answer', () => {
     const node = withPeer();
     const stranger = node.command({ kind: 'fetch-outputs', owner: 'x', id: 'web' });
-    expect(outcome(node.result(stranger))).toMatchObject({ code: 'ERR_OPTION' });
+    expect(outcome(stranger.result)).toMatchObject({ code: 'ERR_OPTION' });
     const silent = node.command({ kind: 'fetch-outputs', owner: 'b', id: 'web' });
     const exchange = node.exchanges().at(-1)?.exchange ?? 0;
     const failure = { reason: 'timeout', text: 'no reply in time' } as const;
     node.input({ kind: 'exchange-failed', exchange, failure });
-    expect(outcome(node.result(silent))).toMatchObject({ code: 'ERR_TIMEOUT' });
+    expect(outcome(silent.result)).toMatchObject({ code: 'ERR_TIMEOUT' });
   });
 
   it('of own services are asked of the driver, for others and for this node itself', () => {
@@ -257,7 +258,7 @@ describe('outputs of checks', () => {
     const own = node.command({ kind: 'fetch-outputs', owner: 'a', id: 'web' });
     const wanted = node.outputs.findLast((output) => output.kind === 'outputs-wanted');
     node.input({ kind: 'check-outputs', stream: wanted?.stream ?? 0, body: null });
-    expect(outcome(node.result(own))).toEqual({ kind: 'fetch-outputs', body: null });
+    expect(outcome(own.result)).toEqual({ kind: 'fetch-outputs', body: null });
   });
 });
 

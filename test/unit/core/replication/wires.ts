@@ -14,7 +14,9 @@ import type { Alive } from '../../../../src/model/messages/message.ts';
 import { seededRandom } from '../../../../src/utils/random.ts';
 import { codec } from '../../../../src/wire/codec.ts';
 import { openPacket } from '../../../../src/wire/packet.ts';
-import { Harness, addressOf, alive } from '../../../support/engine/harness.ts';
+import { Harness } from '../../../support/engine/harness.ts';
+import type { Call } from '../../../support/engine/harness.ts';
+import { addressOf, alive } from '../../../support/engine/messages.ts';
 
 const plain = { keyring: undefined, label: '' };
 
@@ -30,7 +32,7 @@ export function openRegistry(
   node: Harness,
   epoch: number,
   limits: Partial<CatalogueLimits> = {},
-): number {
+): Call {
   const start = { epoch, limits: { ...catalogueDefaults, ...limits } };
   return node.command({ kind: 'open-catalogue', start });
 }
@@ -40,7 +42,7 @@ export function put(
   node: Harness,
   services: Readonly<Record<string, string | null>>,
   awaitSpread = false,
-): number {
+): Call {
   const changes = Object.entries(services).map(([id, text]) => {
     return { id, body: text === null ? null : bytes(text) };
   });
@@ -81,7 +83,7 @@ export function catalogueSent<K extends CatalogueMessage['kind']>(
   node: Harness,
   kind: K,
 ): Extract<CatalogueMessage, { kind: K }>[] {
-  return node.sentSerf(kind) as Extract<CatalogueMessage, { kind: K }>[];
+  return node.sentOf(kind) as Extract<CatalogueMessage, { kind: K }>[];
 }
 
 /** What a node asks for on streams. */

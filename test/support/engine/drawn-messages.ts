@@ -1,18 +1,16 @@
-/** One engine, and what others can say to it: the steps of properties that need no cluster. */
+/** Drawn messages for one engine: the steps of properties that need no cluster. */
 
 import * as fc from 'fast-check';
-import { Engine } from '../../../src/core/engine.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { EngineOptions } from '../../../src/core/options.ts';
 import { ipToBytes } from '../../../src/model/addresses/address.ts';
 import { nodeStateNumbers } from '../../../src/model/members/member.ts';
 import type { PacketMessage } from '../../../src/model/messages/message.ts';
-import { seededRandom } from '../../../src/utils/random.ts';
-import type { SerfMessage } from '../../../src/model/messages/serf-message.ts';
 import { ownVersions, versionsToBytes } from '../../../src/model/members/versions.ts';
-import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
+import { profiles } from '../../../src/node/options/profiles.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import type { Entry } from './reference-serf.ts';
+import { Harness } from './harness.ts';
+import { wrapped } from './messages.ts';
 
 export const startedAt = 1_785_000_000_000;
 export const self = 'me';
@@ -20,6 +18,13 @@ export const selfIp = '10.0.0.1';
 const from = { ip: '10.0.0.99', port: 7946 };
 const meta = codec.encodeTags(new Map());
 const versions = versionsToBytes(ownVersions);
+
+export interface Entry {
+  readonly name: string;
+  readonly state: 'alive' | 'suspect' | 'failed' | 'left';
+  readonly incarnation: number;
+  readonly ip: string;
+}
 
 /** Something that reaches a node. */
 export type Said =
@@ -152,18 +157,14 @@ export function messageOf(claim: Claim): PacketMessage {
       return { kind: 'dead', node, incarnation: number, from: isOwn ? node : 'w' };
     }
     case 'join':
-      return intentOf({ kind: 'join-intent', node: claim.name, time: claim.time });
+      return wrapped({ kind: 'join-intent', node: claim.name, time: claim.time });
     case 'leave': {
       const { name: node, time: at, prune = false } = claim;
-      return intentOf({ kind: 'leave-intent', node, time: at, prune });
+      return wrapped({ kind: 'leave-intent', node, time: at, prune });
     }
     default:
       return claim satisfies never;
   }
-}
-
-function intentOf(message: SerfMessage): PacketMessage {
-  return { kind: 'user', payload: codec.encodeSerf(message) };
 }
 
 function stateMessage(each: Extract<Said, { kind: 'push-pull' }>) {
@@ -188,16 +189,15 @@ function stateMessage(each: Extract<Said, { kind: 'push-pull' }>) {
   return { kind: 'push-pull', join: false, nodes, userState } as const;
 }
 
-export function newEngine(changes: Partial<EngineOptions> = {}): Engine {
+/** The engine that these messages are meant for. It has the defaults of a real node, and a real time. */
+export function receivingHarness(changes: Partial<EngineOptions> = {}): Harness {
   const options = {
-    ...profiles.lan,
-    ...defaultLimits,
-    packetOverheadBytes: 0,
+    pushPullIntervalMs: profiles.lan.pushPullIntervalMs,
+    tethers: true,
     name: self,
     advertise: { ip: selfIp, port: 7946 },
-    tags: new Map(),
     consults: { merge: false, alive: false, timeoutMs: 1_000, acceptOnTimeout: true },
     ...changes,
   };
-  return new Engine(options, { codec, random: seededRandom(1) }, startedAt);
+  return new Harness(options, {}, startedAt);
 }
