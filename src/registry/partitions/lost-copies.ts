@@ -23,9 +23,14 @@ export class LostCopies {
     this.#stored = new Uint32Array(count);
   }
 
-  /** The node that had the last copy of a partition, if that copy is lost. */
-  lastSeenOf(partition: number): string | undefined {
-    return this.#lastSeen.get(partition);
+  /** Groups those of the partitions that have lost their last copy by the node that had it. */
+  lastSeenOf(partitions: Iterable<number>): ReadonlyMap<string, ReadonlySet<number>> {
+    const byNode = new Map<string, Set<number>>();
+    for (const partition of partitions) {
+      const node = this.#lastSeen.get(partition);
+      if (node !== undefined) byNode.getOrInsertComputed(node, () => new Set()).add(partition);
+    }
+    return byNode;
   }
 
   /** Returns the losses that these changes have caused. The holders must already contain the changes. */
@@ -55,6 +60,6 @@ export class LostCopies {
   }
 
   #isLost(partition: number): boolean {
-    return this.#holders.copiesOf(partition).length === 0 && this.#stored[partition] === 0;
+    return !this.#holders.isHeld(partition) && this.#stored[partition] === 0;
   }
 }

@@ -71,8 +71,8 @@ export class RowExchange {
           const order = compareEpochs(row, own);
           if (!isNamed && !isInvolved(partition)) {
             // Without holders, even an old row helps: it names disks that know more.
-            const isOrphan = this.#view.holders.copiesOf(partition).length === 0;
-            if (row.asks && order < 0 && isOrphan) asked.add(partition);
+            if (row.asks && order < 0 && !this.#view.holders.isHeld(partition))
+              asked.add(partition);
             continue;
           }
           if (row.asks && (own.epoch !== epochs.unknown || order > 0)) asked.add(partition);

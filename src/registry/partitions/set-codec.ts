@@ -22,19 +22,17 @@ export function encodeSet(numbers: Iterable<number>): string {
 
 /** Drops the numbers from `count` on. */
 export function decodeSet(text: string, count: number): readonly number[] {
-  const values = Array.from(text.slice(1), (digit) => digits.indexOf(digit));
   const numbers: number[] = [];
-  if (text.startsWith('b')) {
-    for (const [index, bits] of values.entries()) {
-      for (let bit = 0; bit < 6; bit += 1) if (bits & (1 << bit)) numbers.push(index * 6 + bit);
-    }
-    return numbers.filter((one) => one < count);
-  }
   let [next, scale] = [0, 1];
-  for (const value of values) {
-    next += (value & 31) * scale;
-    scale = value < 32 ? 1 : scale * 32;
-    if (value < 32) numbers.push(next++);
+  for (let at = 1; at < text.length; at += 1) {
+    const value = digits.indexOf(text.charAt(at));
+    if (text.startsWith('b')) {
+      for (let bit = 1; bit < 64; bit *= 2, next += 1) if (value & bit) numbers.push(next);
+    } else {
+      next += (value & 31) * scale;
+      scale = value < 32 ? 1 : scale * 32;
+      if (value < 32) numbers.push(next++);
+    }
   }
   return numbers.filter((one) => one < count);
 }

@@ -9,8 +9,8 @@ import type { Peer } from './peers.ts';
  * The partitions that have several copies, all at one address. `copies` lists the servers of each partition. Empty if
  * the service has only one address, because no zone could help then.
  */
-export function onOneMachine(copies: readonly (readonly { readonly peer: Peer }[])[]): number[] {
-  const addresses = copies.map((all) => all.map(({ peer }) => peer.instance.address));
+export function onOneMachine(copies: readonly (readonly Peer[])[]): number[] {
+  const addresses = copies.map((all) => all.map(({ instance }) => instance.address));
   if (new Set(addresses.flat()).size < 2) return [];
   return addresses.flatMap((all, partition) =>
     all.length > 1 && all.every((address) => address === all[0]) ? partition : [],

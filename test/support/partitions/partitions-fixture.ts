@@ -21,8 +21,8 @@ import type { RunningServer } from '../../../src/registry/serving/lifetime.ts';
 
 const first = new Set([0]);
 const traits: Record<string, readonly [Partial<ServiceInstance>, Partial<Claim>?]> = {
-  held: [{}, { held: [0] }],
-  surplus: [{}, { surplus: [0] }],
+  held: [{}, { held: first }],
+  surplus: [{}, { surplus: first }],
   stored: [{}, { stored: first }],
   wanted: [{}, { wanted: first }],
   unsynced: [{}, { unsynced: first }],

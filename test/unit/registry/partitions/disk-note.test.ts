@@ -111,7 +111,7 @@ describe('saveNote', () => {
       { ...alone((text) => texts.push(text)), count: 1_000 },
       ...turns,
     ]);
-    expect(server.claim?.held).toHaveLength(1_000);
+    expect(server.claim?.held.size).toBe(1_000);
     expect(parseNote('note', texts.at(-1)).rows.size).toBe(1_000);
     expect(texts.length).toBeLessThan(12);
   });

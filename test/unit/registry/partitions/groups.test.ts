@@ -268,15 +268,35 @@ describe('clusters that meet', () => {
     expect([disk('a').note?.cluster, reads('a')]).toEqual([disk('d').note?.cluster, 'right right']);
   });
 
-  it('merge after stuckAfterMs if those records find no room', async () => {
-    const { start, fleet, write, run, disk } = site();
+  it('give no stale read for as long as those records find no room, say why, and merge then', async () => {
+    const { start, fleet, write, run, disk, reads, at } = site();
     fleet.network.cut(['a', 'b', 'c']);
     await start('abcdefg');
     write('a');
     for (const name of 'defg') disk(name).fault = 'full but for the note';
     fleet.network.cut([]);
-    await run(62_000);
-    expect(disk('a').note?.cluster).toBe(disk('d').note?.cluster);
+    await run(300_000);
+    expect([reads('a'), reads('d')]).toEqual(['right right', 'right right']);
+    expect(at('d').status()?.partitions[0]?.reason).toContain('sync fails with ENOSPC on a');
+    for (const name of 'defg') disk(name).fault = undefined;
+    await run(20_000);
+    expect([disk('a').note?.cluster, reads('d')]).toEqual([disk('d').note?.cluster, 'right right']);
+  });
+
+  it('leave a running service alone while a leftover disk cannot send its records', async () => {
+    const { start, crash, at, run, write, reads, disk } = site();
+    await start('x');
+    at('x').giveUp();
+    await run(3_000);
+    write('x');
+    await crash('x');
+    await start('abc');
+    disk('c').fault = 'full but for the note';
+    await start('x', 0);
+    for (let ms = 0; ms < 10_000; ms += 500) await run(500).then(() => write('a'));
+    disk('c').fault = undefined;
+    await run(20_000);
+    expect(reads('a')).toBe('right right');
   });
 
   it('leave a running service alone, although the leftover disk has every partition', async () => {
