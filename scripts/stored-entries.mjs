@@ -11,7 +11,7 @@ import { root } from './run.mjs';
 
 const { ConsulServer } = await import('../test/support/servers/consul-server.ts');
 const { EtcdServer } = await import('../test/support/servers/etcd-server.ts');
-const { etcdAccess } = await import('../test/support/servers/server-worlds.ts');
+const { etcdAccess } = await import('../test/support/servers/server-fixtures.ts');
 const { ZooKeeperServer } = await import('../test/support/servers/zookeeper-server.ts');
 const { waitFor } = await import('../test/support/results/wait-for.ts');
 const { childrenOf, readNode } = await import('../src/backends/zookeeper/zk-nodes.ts');

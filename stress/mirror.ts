@@ -37,7 +37,7 @@ export default stressScenario({
     if (consulPeer?.status !== 'ready') throw new Error('Consul is missing: npm run setup');
     const resources = new Resources();
     try {
-      return await play(await World.open(resources, services), { minutes, everyMs, seed });
+      return await play(await Fixture.open(resources, services), { minutes, everyMs, seed });
     } finally {
       await resources[Symbol.asyncDispose]();
     }
@@ -52,7 +52,7 @@ interface Course {
   readonly seed: number;
 }
 
-async function play(world: World, { minutes, everyMs, seed }: Course): Promise<Result> {
+async function play(fixture: Fixture, { minutes, everyMs, seed }: Course): Promise<Result> {
   const dice = new Dice(seed);
   const counts = new Map<string, number>();
   const end = Date.now() + minutes * 60_000;
@@ -62,30 +62,30 @@ async function play(world: World, { minutes, everyMs, seed }: Course): Promise<R
   let due: Fault[] = [];
   while (Date.now() < end) {
     await pause(lookMs);
-    world.look();
-    await world.change(dice.one(world.names));
+    fixture.look();
+    await fixture.change(dice.one(fixture.names));
     if (Date.now() < nextFault) continue;
     nextFault += everyMs;
-    if (due.length === 0) due = [...dice.some(world.faults, world.faults.length)];
-    const [name, strike] = due.pop() ?? dice.one(world.faults);
+    if (due.length === 0) due = [...dice.some(fixture.faults, fixture.faults.length)];
+    const [name, strike] = due.pop() ?? dice.one(fixture.faults);
     counts.set(name, (counts.get(name) ?? 0) + 1);
     console.log(`${new Date().toISOString()} ${name}`);
     fault = fault.then(strike);
   }
   await fault;
-  const { exitCode, text } = await world.compare();
+  const { exitCode, text } = await fixture.compare();
   return {
     ok: exitCode === 0,
     ran: counts.size,
     lines: [
       ...tableLines(['fault', 'times'], [...counts]),
-      `The longest that a service was missing on the other side: ${world.longestGapMs} ms.`,
+      `The longest that a service was missing on the other side: ${fixture.longestGapMs} ms.`,
       text,
     ],
   };
 }
 
-class World {
+class Fixture {
   longestGapMs = 0;
   readonly names: readonly string[];
   readonly #resources: Resources;
@@ -112,7 +112,7 @@ class World {
     this.#gates = gates;
   }
 
-  static async open(resources: Resources, services: number): Promise<World> {
+  static async open(resources: Resources, services: number): Promise<Fixture> {
     const names = Array.from({ length: services }, (_, index) => `service-${index}`);
     const declared = names.map((service, index) => ({ service, port: 1_000 + index }));
     const consul = resources.add(await ConsulServer.start());
@@ -127,17 +127,17 @@ class World {
       consul: resources.add(await TcpGate.inFrontOf(consul.port)),
       agent: resources.add(await TcpGate.inFrontOf(Number(agent.rpcAddress.split(':')[1]))),
     };
-    const world = new World(resources, names, { consul, agent, program }, gates);
+    const fixture = new Fixture(resources, names, { consul, agent, program }, gates);
     const url = `consul://127.0.0.1:${gates.consul.port}`;
     for (const way of [
       ['-from=gossip', `-to=${url}`],
       [`-from=${url}`, '-to=gossip'],
     ]) {
       for (let count = 0; count < mirrorsEach; count += 1) {
-        world.#mirrors.push({ way, child: world.#run('mirror', way) });
+        fixture.#mirrors.push({ way, child: fixture.#run('mirror', way) });
       }
     }
-    return world;
+    return fixture;
   }
 
   get faults(): readonly Fault[] {

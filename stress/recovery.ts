@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 
 import { errorMessage } from '../src/utils/error-message.ts';
-import { stories } from '../test/property/recovery/stories.ts';
-import { tellStory } from '../test/property/recovery/tell.ts';
+import { scenarios } from '../test/property/recovery/scenarios.ts';
+import { playScenario } from '../test/property/recovery/play.ts';
 import { stressScenario } from './support/scenario.ts';
 
 export default stressScenario({
@@ -13,9 +13,9 @@ export default stressScenario({
   async run({ stories: numRuns, seed }) {
     const times = new Map<string, number[]>();
     const failures: string[] = [];
-    for (const story of await fc.sample(fc.noBias(stories), { seed, numRuns })) {
+    for (const story of await fc.sample(fc.noBias(scenarios), { seed, numRuns })) {
       try {
-        const { tookMs, hasSeed } = await tellStory(story);
+        const { tookMs, hasSeed } = await playScenario(story);
         const group = `${story.profile}, ${hasSeed ? 'with' : 'without'} a running seed`;
         times.set(group, [...(times.get(group) ?? []), tookMs]);
       } catch (error) {

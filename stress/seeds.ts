@@ -1,7 +1,7 @@
-/** One story of the property about seeds with many simulated nodes, and what their seeds cost afterwards. */
+/** One scenario of the property about seeds with many simulated nodes, and what their seeds cost afterwards. */
 
-import { tellSeedStory } from '../test/property/cluster/seed-stories.ts';
-import type { SeedStep } from '../test/property/cluster/seed-stories.ts';
+import { playSeedScenario } from '../test/property/cluster/seed-scenarios.ts';
+import type { SeedStep } from '../test/property/cluster/seed-scenarios.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
 const settlingMs = 150_000;
@@ -28,7 +28,7 @@ export default stressScenario({
       step('stop', 0.2, 0.02, 1_000),
       step('crash', 0.4, 0.02, 5_000),
     ];
-    const { cluster, tookMs } = await tellSeedStory({ seed, nodes, steps });
+    const { cluster, tookMs } = await playSeedScenario({ seed, nodes, steps });
     const cost = async (): Promise<readonly [lookUps: number, dials: number]> => {
       const all = await cluster.until(
         Promise.all(cluster.names.map((name) => cluster.node(name).stats())),

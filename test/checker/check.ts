@@ -78,8 +78,8 @@ async function playRounds(
       allowed: trial.history.allowed,
     };
     if (violations.length > 0) {
-      const story = trial.log.filter(isAmongFirstViolations());
-      return { ...counts, failed: trial.played, failure: [...story, ...trial.lastWords] };
+      const excerpt = trial.log.filter(isAmongFirstViolations());
+      return { ...counts, failed: trial.played, failure: [...excerpt, ...trial.lastWords] };
     }
     if (performance.now() >= endAt) return { ...counts, failure: [] };
   }

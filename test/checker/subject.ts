@@ -13,16 +13,16 @@ export type Repair = () => Promise<void> | void;
 export interface Fault<S> extends FaultShape {
   /** Never drawn by itself, nor counted: it only comes before the faults that name it as `after`. */
   readonly isPreparation?: boolean;
-  strike(stage: S, target: string): Promise<Repair | void> | Repair | void;
+  strike(fixture: S, target: string): Promise<Repair | void> | Repair | void;
 }
 
 /** The processes of a subject while it runs. */
-export interface Stage {
+export interface Fixture {
   /** What a reader that starts now finds, and what other programs read on the server, by reader. */
   inspect(): Promise<Readonly<Record<string, View>>>;
 }
 
-export interface Subject<S extends Stage = Stage> {
+export interface Subject<S extends Fixture = Fixture> {
   /** Why it cannot run on this machine. */
   readonly missing: string | undefined;
   /** The names of its owners: one letter each. */

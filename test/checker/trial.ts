@@ -15,7 +15,7 @@ import { calls } from './script.ts';
 import type { Step } from './script.ts';
 import { Starvation } from './starvation.ts';
 import { instancesOf } from './subject.ts';
-import type { Repair, Stage, Subject, Witness } from './subject.ts';
+import type { Repair, Fixture, Subject, Witness } from './subject.ts';
 
 const lookEveryMs = 100;
 const firstPort = 1_000;
@@ -42,7 +42,7 @@ export class Trial implements Witness, AsyncDisposable {
   readonly #readers = new Map<string, Subscription>();
   /** The last call for each instance that has not returned. */
   readonly #running = new Map<string, Promise<void>>();
-  #stage: Stage | undefined;
+  #fixture: Fixture | undefined;
   #repair: Repair | void = undefined;
   #beganAt = performance.now();
 
@@ -68,7 +68,7 @@ export class Trial implements Witness, AsyncDisposable {
    * violations.
    */
   async play(script: readonly Step[], quietMs: number): Promise<readonly string[]> {
-    const stage = (this.#stage ??= await this.#subject.open(this));
+    const fixture = (this.#fixture ??= await this.#subject.open(this));
     const { violations } = this.history;
     this.log = [];
     this.played = [];
@@ -82,11 +82,11 @@ export class Trial implements Witness, AsyncDisposable {
       for (const step of steps) {
         if (violations.length > 0) return violations;
         if (steps === script) this.#begin(step);
-        await this.#take(stage, step);
+        await this.#take(fixture, step);
       }
-      await this.#take(stage, ['repair']);
+      await this.#take(fixture, ['repair']);
       await pause(waitMs);
-      await this.#settle(isInspected ? stage : undefined);
+      await this.#settle(isInspected ? fixture : undefined);
     }
     this.history.endExcuses();
     return violations;
@@ -170,7 +170,7 @@ export class Trial implements Witness, AsyncDisposable {
   }
 
   /** Any order of steps can be played, so that a script can be shrunk: a fault first repairs the one before it. */
-  async #take(stage: Stage, [verb, argument = '']: Step): Promise<void> {
+  async #take(fixture: Fixture, [verb, argument = '']: Step): Promise<void> {
     if (verb === 'wait') return pause(Number(argument));
     if (Object.hasOwn(calls, verb)) return this.#call(argument, calls[verb as keyof typeof calls]);
     const repair = this.#repair;
@@ -182,7 +182,7 @@ export class Trial implements Witness, AsyncDisposable {
     if (verb === 'repair') return undefined;
     const fault = this.#subject.faults[verb];
     if (fault === undefined) throw new Error(`there is no step '${verb}'`);
-    this.#repair = await fault.strike(stage, argument);
+    this.#repair = await fault.strike(fixture, argument);
     if (fault.isPreparation !== true) this.faults.set(verb, (this.faults.get(verb) ?? 0) + 1);
     return undefined;
   }
@@ -206,7 +206,7 @@ export class Trial implements Witness, AsyncDisposable {
     this.#running.set(instance, running);
   }
 
-  async #settle(inspected: Stage | undefined): Promise<void> {
+  async #settle(inspected: Fixture | undefined): Promise<void> {
     const { settleMsMax = 30_000 } = this.#subject;
     const since = performance.now();
     for (;;) {
@@ -223,7 +223,7 @@ export class Trial implements Witness, AsyncDisposable {
     }
   }
 
-  async #differences(inspected: Stage | undefined): Promise<readonly string[]> {
+  async #differences(inspected: Fixture | undefined): Promise<readonly string[]> {
     const hanging = [...this.#running.keys()].map((name) => `a call for ${name} has not returned`);
     const differences = hanging.length > 0 ? hanging : this.history.differences();
     if (differences.length > 0 || inspected === undefined) return differences;

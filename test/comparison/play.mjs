@@ -32,10 +32,10 @@ export default async function play(program) {
   const instances = Array.from({ length: program.instances }, (_, at) => `web-${at}`);
   const callers = program.callers.map((_, at) => `caller-${at}`);
   const far = instances.filter((_, at) => program.otherZoneMs > 0 && at % 2 === 1);
-  const scene = { ...program, far, hasFault: false, events: {}, emitted: [] };
+  const scenario = { ...program, far, hasFault: false, events: {}, emitted: [] };
   const nodes = [...callers, ...instances];
   const options = { nodes, seed: program.seed, join: false, node: { seeds: callers } };
-  const cluster = await startCluster(options, (node) => startServer(scene, node));
+  const cluster = await startCluster(options, (node) => startServer(scenario, node));
   const near = nodes.filter((name) => !far.includes(name));
   const oneWayMs = program.otherZoneMs / 2;
   const link = { delay: { kind: 'uniform', minMs: oneWayMs, maxMs: oneWayMs + 1 } };
@@ -43,10 +43,10 @@ export default async function play(program) {
   cluster.faults.link(far, near, link);
   await cluster.run(settleMs);
 
-  await cluster.call(callers[0], (_, node) => emit(scene, node, program.oldEvents));
+  await cluster.call(callers[0], (_, node) => emit(scenario, node, program.oldEvents));
   const calls = [];
   for (const [at, name] of callers.entries())
-    calls.push(await cluster.call(name, (app) => startCalls(scene, app, program.callers[at])));
+    calls.push(await cluster.call(name, (app) => startCalls(scenario, app, program.callers[at])));
   await cluster.run(beforeFaultMs);
 
   const faultAt = cluster.now;
@@ -59,7 +59,7 @@ export default async function play(program) {
       if (listed.every(({ node }) => node !== first)) goneAfterMs ??= cluster.now - faultAt;
     });
   cluster.add('newcomer');
-  await beginFault(scene, cluster);
+  await beginFault(scenario, cluster);
   await cluster.run(faultAt + afterFaultMs + callTimeoutMs - cluster.now);
 
   const survivors = cluster.names.filter((name) => name !== first);
@@ -73,32 +73,34 @@ export default async function play(program) {
   return {
     calls,
     goneAfterMs: mustGo ? (goneAfterMs ?? goneWithinMs) : 0,
-    emitted: scene.emitted,
-    events: survivors.map((name) => scene.events[name]),
+    emitted: scenario.emitted,
+    events: survivors.map((name) => scenario.events[name]),
     bytes,
   };
 }
 
-async function beginFault(scene, cluster) {
-  scene.hasFault = true;
-  if (scene.fault === 'crashes') cluster.crash(first);
-  if (scene.fault === 'loses-power') cluster.crash(first, { host: true });
-  if (scene.fault === 'stops') await cluster.stop(first);
-  if (scene.fault === 'loses-packets') cluster.faults.network({ lossRate: 0.03 });
+async function beginFault(scenario, cluster) {
+  scenario.hasFault = true;
+  if (scenario.fault === 'crashes') cluster.crash(first);
+  if (scenario.fault === 'loses-power') cluster.crash(first, { host: true });
+  if (scenario.fault === 'stops') await cluster.stop(first);
+  if (scenario.fault === 'loses-packets') cluster.faults.network({ lossRate: 0.03 });
 }
 
-async function startServer(scene, node) {
-  const events = (scene.events[node.name] = []);
+async function startServer(scenario, node) {
+  const events = (scenario.events[node.name] = []);
   node.on('claim').subscribe(({ time, payload }) => {
     events.push({ time, id: Buffer.from(payload).toString() });
   });
   if (node.name === 'newcomer') {
-    if (scene.emits !== 'when-ready') await emit(scene, node, 2);
+    if (scenario.emits !== 'when-ready') await emit(scenario, node, 2);
     await node.ready();
-    if (scene.emits !== 'at-once') await emit(scene, node, 2);
+    if (scenario.emits !== 'at-once') await emit(scenario, node, 2);
   }
-  const registry = await createRegistry(node, { zone: scene.far.includes(node.name) ? 'b' : 'a' });
-  if (node.name.startsWith('web')) await offer(scene, registry, node.name);
+  const registry = await createRegistry(node, {
+    zone: scenario.far.includes(node.name) ? 'b' : 'a',
+  });
+  if (node.name.startsWith('web')) await offer(scenario, registry, node.name);
   return registry;
 }
 
@@ -110,16 +112,17 @@ async function emit({ emitted }, node, count) {
   }
 }
 
-async function offer(scene, registry, name) {
+async function offer(scenario, registry, name) {
   const has = (fault) =>
-    scene.hasFault && scene.fault === fault && (name === first || fault === 'all-slow-down');
+    scenario.hasFault && scenario.fault === fault && (name === first || fault === 'all-slow-down');
   http
     .createServer(({ url }, response) => {
       response.setHeader('server', name);
       if (has('hangs')) return undefined;
       if (has('answers-503')) return response.writeHead(503).end();
       if (has('answers-wrongly-at-once')) return response.setHeader('wrong', 'yes').end();
-      const workMs = scene.workMs * (0.7 + 0.6 * Math.random()) * (has('all-slow-down') ? 10 : 1);
+      const workMs =
+        scenario.workMs * (0.7 + 0.6 * Math.random()) * (has('all-slow-down') ? 10 : 1);
       const begin = () => {
         if (url !== '/stream') return response.end('right');
         response.write('right');
@@ -135,24 +138,24 @@ async function offer(scene, registry, name) {
     none: [],
     function: [{ run: () => (has('hangs') ? new Promise(() => {}) : true) }],
     ttl: [{ ttlMs: 10_000 }],
-  }[scene.check];
-  const isStandby = scene.hasStandbys && name !== first;
+  }[scenario.check];
+  const isStandby = scenario.hasStandbys && name !== first;
   const mode = isStandby ? 'maintenance' : undefined;
   const own = await registry.register({ service: 'web', port: 80, checks, mode });
   setInterval(() => {
-    if (scene.check === 'ttl' && !has('hangs')) void own.report('ttl', 'passing');
-    if (isStandby && scene.hasFault && registry.resolve('web').length === 0)
+    if (scenario.check === 'ttl' && !has('hangs')) void own.report('ttl', 'passing');
+    if (isStandby && scenario.hasFault && registry.resolve('web').length === 0)
       void own.maintenance(false);
   }, 2_000);
 }
 
 /** Returns the list that collects the calls which begin after the fault. */
-function startCalls(scene, registry, { client, strategy, requests }) {
+function startCalls(scenario, registry, { client, strategy, requests }) {
   const options = { default: {}, preferZone: { preferZone: 'a' } }[strategy] ?? { strategy };
   const get = clients[client](registry, options);
   const calls = [];
   const call = async (isPoll) => {
-    const [startedAt, counts] = [Date.now(), scene.hasFault];
+    const [startedAt, counts] = [Date.now(), scenario.hasFault];
     const path = requests === 'streams' ? 'stream' : isPoll ? 'poll' : '';
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), callTimeoutMs);
@@ -166,7 +169,7 @@ function startCalls(scene, registry, { client, strategy, requests }) {
     calls.push({
       result: response?.statusCode === 200 ? (wrong ? 'wrong' : 'right') : 'failed',
       server,
-      isFar: scene.far.includes(server),
+      isFar: scenario.far.includes(server),
       firstByteMs: Date.now() - startedAt - (isPoll ? pollMs : 0),
     });
   };

@@ -23,8 +23,12 @@ import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
 import { Resources } from '../support/processes/resources.ts';
 import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { seedOr } from '../support/runner/seed.ts';
-import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../support/servers/server-worlds.ts';
+import {
+  consulFixture,
+  etcdFixture,
+  zooKeeperFixture,
+} from '../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../support/servers/server-fixtures.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 const listen = '127.0.0.1:0';
@@ -88,10 +92,10 @@ it.skipIf(!isReady)(
     const url = `http://${formatAddress((await serveConsulHttp(node, { listen })).address)}`;
     const resolver = new Resolver();
     resolver.setServers([formatAddress((await serveDns(node, { listen })).address)]);
-    const worlds: Record<string, ServerWorld> = {
-      etcd: resources.add(await etcdWorld(await EtcdServer.start())),
-      Consul: resources.add(await consulWorld(await ConsulServer.start())),
-      ZooKeeper: resources.add(await zooKeeperWorld(await ZooKeeperServer.start())),
+    const fixtures: Record<string, StoreFixture> = {
+      etcd: resources.add(await etcdFixture(await EtcdServer.start())),
+      Consul: resources.add(await consulFixture(await ConsulServer.start())),
+      ZooKeeper: resources.add(await zooKeeperFixture(await ZooKeeperServer.start())),
     };
     await using users = new Resources();
     const owners: Registry[] = [];
@@ -112,9 +116,9 @@ it.skipIf(!isReady)(
     const stop$ = new Subject<void>();
     const mirrors: Promise<void>[] = [];
     const ttlMs = 30_000;
-    for (const [name, world] of Object.entries(worlds)) {
-      const reader = users.add(await world.open('reader', { ttlMs }));
-      owners.push(users.add(await world.open('owner', { ttlMs })));
+    for (const [name, fixture] of Object.entries(fixtures)) {
+      const reader = users.add(await fixture.open('reader', { ttlMs }));
+      owners.push(users.add(await fixture.open('owner', { ttlMs })));
       ways.push(
         [name, reader, 'direct', []],
         [`a mirror to ${name}`, reader, 'copied', lostInMirror],
@@ -123,7 +127,7 @@ it.skipIf(!isReady)(
         await gossipAdapter(() => connectRpc({ address, reconnect: true }), undefined),
       );
       const to = users.add(
-        await serverAdapter((more) => world.open(more.name ?? 'side', { ttlMs, ...more })),
+        await serverAdapter((more) => fixture.open(more.name ?? 'side', { ttlMs, ...more })),
       );
       const quiet = { copied: () => undefined, warn: () => undefined };
       const running = runMirror({

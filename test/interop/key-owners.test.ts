@@ -12,7 +12,7 @@ import { embed } from '../support/nodes/embedded.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { startFolkmootAgent } from '../support/agents/folkmoot-agent.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
-import { etcdAccess } from '../support/servers/server-worlds.ts';
+import { etcdAccess } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const keys = Array.from({ length: 200 }, (_, index) => `key-${index}`);

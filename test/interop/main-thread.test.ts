@@ -47,12 +47,18 @@ function threadTests(peer: Peer): void {
     const left = { ...aliveView([go1, go3, watcher, subject]), 'go-2': gone(go2) };
     await allSee([go1, go3, watcher, subject], left);
     await expectNeverSuspected(subject.name, { agents: [go1, go2, go3], folkmootNodes: [watcher] });
-    expect(asLeft(await story(watcher, 'go-2'))).toEqual(asLeft(await story(subject, 'go-2')));
-    expect(await story(watcher, 'go-3')).toEqual(await story(subject, 'go-3'));
-    expect(await story(subject, 'watcher')).toEqual(['member-join', 'member-update']);
+    expect(asLeft(await historyOf(watcher, 'go-2'))).toEqual(
+      asLeft(await historyOf(subject, 'go-2')),
+    );
+    expect(await historyOf(watcher, 'go-3')).toEqual(await historyOf(subject, 'go-3'));
+    expect(await historyOf(subject, 'watcher')).toEqual(['member-join', 'member-update']);
     const whole = ['member-join', 'member-update', 'member-leave'];
-    expect(asLeft(await story(subject, 'go-2'))).toEqual(whole);
-    expect(await story(subject, 'go-3')).toEqual(['member-join', 'member-failed', 'member-join']);
+    expect(asLeft(await historyOf(subject, 'go-2'))).toEqual(whole);
+    expect(await historyOf(subject, 'go-3')).toEqual([
+      'member-join',
+      'member-failed',
+      'member-join',
+    ]);
   });
 
   it.each(['exit', 'throw'] as const)(
@@ -75,15 +81,15 @@ function threadTests(peer: Peer): void {
       expect(await subject.state()).toBe('alive');
       expect(await watcher.events()).not.toContainEqual('member-failed subject');
       for (const go of [go1, go2]) expect(go.log).not.toContain('EventMemberFailed');
-      expect(await story(subject, 'go-1')).toEqual(['member-join', 'member-update']);
-      expect(await story(subject, 'go-2')).toEqual(['member-join']);
-      expect(await story(subject, 'watcher')).toEqual(['member-join']);
+      expect(await historyOf(subject, 'go-1')).toEqual(['member-join', 'member-update']);
+      expect(await historyOf(subject, 'go-2')).toEqual(['member-join']);
+      expect(await historyOf(subject, 'watcher')).toEqual(['member-join']);
     },
   );
 }
 
 /**
- * A story that ends with a leave, without the failure that shows for a moment where the news of the end
+ * A history that ends with a leave, without the failure that shows for a moment where the news of the end
  * overtook the leave intent on its way: Serf's members see that too.
  */
 function asLeft(kinds: readonly string[]): readonly string[] {
@@ -106,7 +112,7 @@ async function startCluster(resources: Resources, peer: Peer): Promise<Cluster> 
   await watcher.join(go1.address);
   await subject.join(go1.address);
   await allSee([go1, watcher, subject], aliveView([go1, watcher, subject]));
-  // The last to come, so that both Folkmoot nodes see the whole story of it.
+  // The last to come, so that both Folkmoot nodes see the whole history of it.
   const go2 = resources.add(
     await startGoAgent({ peer, profile, name: 'go-2', join: [go1.address] }),
   );
@@ -129,7 +135,7 @@ async function expectNeverSuspected(
 }
 
 /** What `member$` told about one member, in order. */
-async function story(folkmoot: HostedNode, name: string): Promise<readonly string[]> {
+async function historyOf(folkmoot: HostedNode, name: string): Promise<readonly string[]> {
   const events = await folkmoot.events();
   return events
     .filter((event) => event.endsWith(` ${name}`))

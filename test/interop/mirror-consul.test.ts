@@ -197,18 +197,18 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     const node = resources.add(await embed('moving'));
     const onGossip = await createRegistry(node);
     await node.join([agent.address]);
-    const worlds = direction.isToGossip ? [program, onGossip] : [onGossip, program];
-    const [from, to] = worlds as [Registry, Registry];
+    const fixtures = direction.isToGossip ? [program, onGossip] : [onGossip, program];
+    const [from, to] = fixtures as [Registry, Registry];
     const before = await startShop(from);
     const mirrors = lines.filter((line) => line.startsWith('mirror')).map((line) => begin(line));
     expect(mirrors).toHaveLength(2);
-    for (const registry of worlds) await resolved(registry, 'shop', 1);
+    for (const registry of fixtures) await resolved(registry, 'shop', 1);
     await agree();
     // A hundred requests a second from programs on each side.
-    const clients = worlds.map((registry) => new Customer(registry));
+    const clients = fixtures.map((registry) => new Customer(registry));
     await waitFor(() => clients.every(({ served }) => served > 20));
     const after = await startShop(to);
-    for (const registry of worlds) await resolved(registry, 'shop', 2);
+    for (const registry of fixtures) await resolved(registry, 'shop', 2);
     await before.end();
     await agree();
     const served = clients.map((client) => client.served);

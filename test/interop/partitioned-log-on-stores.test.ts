@@ -8,8 +8,12 @@ import { describe, expect, it } from 'vitest';
 import { CheckedLoad, LogServers, logSource } from '../support/example-logs/partitioned-log.ts';
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
 import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
-import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../support/servers/server-worlds.ts';
+import {
+  consulFixture as consulWorld,
+  etcdFixture as etcdWorld,
+  zooKeeperFixture as zooKeeperWorld,
+} from '../support/servers/server-fixtures.ts';
+import type { StoreFixture as ServerWorld } from '../support/servers/server-fixtures.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 /** A server that is busy with its files must not lose its registration. */

@@ -13,7 +13,7 @@ import { expect, it } from 'vitest';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
-import { etcdAccess } from '../support/servers/server-worlds.ts';
+import { etcdAccess } from '../support/servers/server-fixtures.ts';
 
 async function own(registry: FolkmootRegistry, port: number) {
   const partitions = registry.partitions('log', { count: 4, copies: 3 });

@@ -14,7 +14,7 @@ import { everySecond, startHttpGate } from '../support/network/http-gate.ts';
 import { startMuteServer } from '../support/network/mute-server.ts';
 import { resolved } from '../support/contracts/registry-contract.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
-import { etcdAccess } from '../support/servers/server-worlds.ts';
+import { etcdAccess } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const prefixes = ['folkmoot/services/', 'folkmoot/grpc/'];

@@ -15,8 +15,8 @@ import {
 } from '../support/servers/consul-server.ts';
 import { keptWarnings } from '../support/results/kept-log.ts';
 import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
-import type { World } from '../support/contracts/registry-contract.ts';
-import { consulWorld } from '../support/servers/server-worlds.ts';
+import type { RegistryFixture } from '../support/contracts/registry-contract.ts';
+import { consulFixture } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const { status, version, reason } = consulPeer ?? {};
@@ -24,7 +24,7 @@ let consul: ConsulServer;
 
 describeRegistry({
   title: `Consul (${version ?? reason ?? 'not set up'})`,
-  start: startWorld,
+  start: startFixture,
   hasServer: true,
   skip: status !== 'ready',
   also: (registries) => {
@@ -91,7 +91,7 @@ function connect(more: ConsulOptions): Promise<Registry> {
   return connectConsul({ url: consul.url, token, logger: false, ...more });
 }
 
-async function startWorld(): Promise<World> {
+async function startFixture(): Promise<RegistryFixture> {
   consul = await ConsulServer.start();
-  return consulWorld(consul);
+  return consulFixture(consul);
 }

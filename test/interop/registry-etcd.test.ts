@@ -12,9 +12,9 @@ import { expect, it } from 'vitest';
 import { etcdLogin, etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import { keptWarnings } from '../support/results/kept-log.ts';
 import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
-import type { World } from '../support/contracts/registry-contract.ts';
+import type { RegistryFixture } from '../support/contracts/registry-contract.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
-import { etcdAccess as access, etcdWorld } from '../support/servers/server-worlds.ts';
+import { etcdAccess as access, etcdFixture } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 
 const { status, version, reason } = etcdPeer ?? {};
@@ -22,7 +22,7 @@ let etcd: EtcdServer;
 
 describeRegistry({
   title: `etcd (${version ?? reason ?? 'not set up'})`,
-  start: startWorld,
+  start: startFixture,
   hasServer: true,
   skip: status !== 'ready',
   also: (registries) => {
@@ -226,7 +226,7 @@ function connect(more: EtcdOptions): Promise<Registry> {
   return connectEtcd({ url: `https://127.0.0.1:${etcd.port}`, ...access, logger: false, ...more });
 }
 
-async function startWorld(): Promise<World> {
+async function startFixture(): Promise<RegistryFixture> {
   etcd = await EtcdServer.start();
-  return etcdWorld(etcd);
+  return etcdFixture(etcd);
 }

@@ -6,11 +6,11 @@ import { createRegistry } from 'folkmoot/registry';
 
 import { freePort } from '../support/machine/ports.ts';
 import { describeRegistry } from '../support/contracts/registry-contract.ts';
-import type { World } from '../support/contracts/registry-contract.ts';
+import type { RegistryFixture } from '../support/contracts/registry-contract.ts';
 
-describeRegistry({ title: 'gossip', start: startWorld, hasServer: false });
+describeRegistry({ title: 'gossip', start: startFixture, hasServer: false });
 
-async function startWorld(): Promise<World> {
+async function startFixture(): Promise<RegistryFixture> {
   const nodes: FolkmootNode[] = [];
   const addresses = (): readonly string[] => {
     return nodes.slice(0, 1).map(({ address: { ip, port } }) => `${ip}:${port}`);

@@ -22,9 +22,9 @@ import { startMuteServer } from '../support/network/mute-server.ts';
 import { serverProgram } from '../support/machine/peer-records.ts';
 import { freePort } from '../support/machine/ports.ts';
 import { describeRegistry, resolved } from '../support/contracts/registry-contract.ts';
-import type { World } from '../support/contracts/registry-contract.ts';
+import type { RegistryFixture } from '../support/contracts/registry-contract.ts';
 import { RunningSubcommand } from '../support/commands/running-subcommand.ts';
-import { zooKeeperAccess as access, zooKeeperWorld } from '../support/servers/server-worlds.ts';
+import { zooKeeperAccess as access, zooKeeperFixture } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
@@ -40,7 +40,7 @@ let zooKeeper: ZooKeeperServer;
 
 describeRegistry({
   title: `ZooKeeper${hasZooKeeper ? '' : ' (not installed)'}`,
-  start: startWorld,
+  start: startFixture,
   hasServer: true,
   skip: !hasZooKeeper,
   also: (registries) => {
@@ -385,7 +385,7 @@ async function runRecipe(root: string, passwords: Record<string, string>): Promi
   await promisify(execFile)('sh', ['-ec', script], { env, cwd: zooKeeper.folder });
 }
 
-async function startWorld(): Promise<World> {
+async function startFixture(): Promise<RegistryFixture> {
   zooKeeper = await ZooKeeperServer.start();
-  return zooKeeperWorld(zooKeeper);
+  return zooKeeperFixture(zooKeeper);
 }

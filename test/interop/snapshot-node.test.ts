@@ -16,9 +16,9 @@ import { waitFor } from '../support/results/wait-for.ts';
 describeWithPeers('a snapshot file of a running node', (peer) => {
   it('of a killed Folkmoot node brings a Go agent back in its place, and the reverse, and no event comes twice', async () => {
     await using resources = new Resources();
-    const world = await makeWorld(resources, peer);
-    const { one, place } = world;
-    const folkmoot = resources.add(new Program(world.folkmoot, { join: [one.address] }));
+    const fixture = await makeFixture(resources, peer);
+    const { one, place } = fixture;
+    const folkmoot = resources.add(new Program(fixture.folkmoot, { join: [one.address] }));
     await folkmoot.says('up');
     await one.emit('first');
     await waitFor(() => folkmoot.events.length === 1, {
@@ -31,7 +31,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await folkmoot.kill();
     await one.emit('second');
 
-    const go = resources.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(fixture.go));
     await allSeeStatus([one, go], 'n', 'alive');
     await allSeeStatus([go], 'one', 'alive');
     await hears(go, 'second');
@@ -50,7 +50,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await allSeeStatus([one], 'n', 'failed');
     await one.emit('fourth');
 
-    const back = resources.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(fixture.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
     await waitFor(() => names(back).includes('fourth'), {
@@ -66,10 +66,10 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
 
   it('of a node that left, Folkmoot or Go, makes the other rejoin nobody', async () => {
     await using resources = new Resources();
-    const world = await makeWorld(resources, peer);
-    const { one, place } = world;
+    const fixture = await makeFixture(resources, peer);
+    const { one, place } = fixture;
     const folkmoot = resources.add(
-      new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
+      new Program(fixture.folkmoot, { join: [one.address], onSignal: 'leave' }),
     );
     await folkmoot.says('up');
     folkmoot.signal('SIGUSR2');
@@ -77,7 +77,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await allSeeStatus([one], 'n', 'left');
     expect(place.state.nodes).toEqual({});
 
-    const go = resources.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(fixture.go));
     expect(Object.keys(await go.view())).toEqual(['n']);
     expect(go.log).not.toContain('Attempting re-join');
     await go.join(one.address);
@@ -85,7 +85,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = resources.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(fixture.folkmoot));
     await back.says('up');
     await one.emit('unheard');
     expect(back.lines).not.toContain('member-join one');
@@ -94,30 +94,30 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
 
   it('of a node that left brings the other back if that rejoins after a leave', async () => {
     await using resources = new Resources();
-    const world = await makeWorld(resources, peer, true);
-    const { one } = world;
+    const fixture = await makeFixture(resources, peer, true);
+    const { one } = fixture;
     const folkmoot = resources.add(
-      new Program(world.folkmoot, { join: [one.address], onSignal: 'leave' }),
+      new Program(fixture.folkmoot, { join: [one.address], onSignal: 'leave' }),
     );
     await folkmoot.says('up');
     folkmoot.signal('SIGUSR2');
     await folkmoot.ended;
     await allSeeStatus([one], 'n', 'left');
 
-    const go = resources.add(await startGoAgent(world.go));
+    const go = resources.add(await startGoAgent(fixture.go));
     await allSeeStatus([go], 'one', 'alive');
     await allSeeStatus([one], 'n', 'alive');
     await go.leave();
     await allSeeStatus([one], 'n', 'left');
 
-    const back = resources.add(new Program(world.folkmoot));
+    const back = resources.add(new Program(fixture.folkmoot));
     await back.says('member-join one');
     await allSeeStatus([one], 'n', 'alive');
   });
 });
 
 /** A Go agent that stays, and the same name, port and file for whoever takes the other place. */
-async function makeWorld(resources: Resources, peer: Peer, rejoinAfterLeave = false) {
+async function makeFixture(resources: Resources, peer: Peer, rejoinAfterLeave = false) {
   const place = resources.add(await makePlace());
   const one = resources.add(await startGoAgent({ peer, name: 'one' }));
   const port = await freePort('127.0.0.1');

@@ -7,27 +7,31 @@ import { describe, expect, it } from 'vitest';
 
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
 import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
-import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../support/servers/server-worlds.ts';
+import {
+  consulFixture,
+  etcdFixture,
+  zooKeeperFixture,
+} from '../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../support/servers/server-fixtures.ts';
 import { waitFor } from '../support/results/wait-for.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 const ttlMs = 4_000;
 
 /** Starts a server. Returns a function that opens another way to it. */
-type Start = () => Promise<() => Promise<ServerWorld>>;
+type Start = () => Promise<() => Promise<StoreFixture>>;
 
 const starting =
-  <S>(start: () => Promise<S>, world: (server: S) => Promise<ServerWorld>): Start =>
+  <S>(start: () => Promise<S>, fixture: (server: S) => Promise<StoreFixture>): Start =>
   async () => {
     const server = await start();
-    return () => world(server);
+    return () => fixture(server);
   };
 
 const stores = [
-  ['etcd', etcdPeer?.status === 'ready', starting(() => EtcdServer.start(), etcdWorld)],
-  ['Consul', consulPeer?.status === 'ready', starting(() => ConsulServer.start(), consulWorld)],
-  ['ZooKeeper', hasZooKeeper, starting(() => ZooKeeperServer.start(), zooKeeperWorld)],
+  ['etcd', etcdPeer?.status === 'ready', starting(() => EtcdServer.start(), etcdFixture)],
+  ['Consul', consulPeer?.status === 'ready', starting(() => ConsulServer.start(), consulFixture)],
+  ['ZooKeeper', hasZooKeeper, starting(() => ZooKeeperServer.start(), zooKeeperFixture)],
 ] as const;
 
 for (const [name, isReady, start] of stores) {
@@ -65,8 +69,8 @@ it.skipIf(consulPeer?.status !== 'ready')(
   'a stop deregisters a server from Consul, although each request takes 2.6 s',
   async () => {
     const consul = await ConsulServer.start();
-    await using direct = await consulWorld(consul);
-    await using slow = await consulWorld(consul);
+    await using direct = await consulFixture(consul);
+    await using slow = await consulFixture(consul);
     // With this TTL, nothing expires during the test, and renewals are too rare to show that the store answers.
     await using owner = await slow.open('owner', { ttlMs: 120_000 });
     await owner.serve('web', createServer().listen(0, '127.0.0.1'), { eventLoopCheck: false });

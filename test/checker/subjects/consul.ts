@@ -4,12 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { consulPeer, ConsulServer, consulToken } from '../../support/servers/consul-server.ts';
-import { consulWorld } from '../../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { consulFixture } from '../../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../../support/servers/server-fixtures.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { Repair, Subject } from '../subject.ts';
-import { serverFaults, serverShape, ServerStage } from './on-server.ts';
+import { serverFaults, serverShape, ServerFixture } from './on-server.ts';
 import type { Operated } from './on-server.ts';
 
 const newToken = () => ({
@@ -52,8 +52,8 @@ class OperatedConsul implements Operated {
     return this.#consul.child;
   }
 
-  world(): Promise<ServerWorld> {
-    return consulWorld(this.#consul);
+  store(): Promise<StoreFixture> {
+    return consulFixture(this.#consul);
   }
 
   access(ports: readonly number[]): object {
@@ -139,7 +139,7 @@ class OperatedConsul implements Operated {
   }
 }
 
-export const consul: Subject<ServerStage<OperatedConsul>> = {
+export const consul: Subject<ServerFixture<OperatedConsul>> = {
   ...serverShape,
   // An agent whose write to the catalog was refused tries again only at its next anti-entropy, within two minutes.
   settleMsMax: 135_000,
@@ -147,12 +147,12 @@ export const consul: Subject<ServerStage<OperatedConsul>> = {
     consulPeer?.status === 'ready' ? undefined : (consulPeer?.reason ?? 'Consul is not set up'),
   faults: {
     ...serverFaults,
-    'rate-limit': { lasts: true, strike: (stage) => stage.limitRate({ isTls: false }) },
+    'rate-limit': { lasts: true, strike: (fixture) => fixture.limitRate({ isTls: false }) },
     'expire-token': { lasts: true, strike: ({ server }) => server.expireToken() },
     'change-users': {
       lasts: true,
-      strike: (stage) => stage.refuseOwners(() => stage.server.narrowPolicy()),
+      strike: (fixture) => fixture.refuseOwners(() => fixture.server.narrowPolicy()),
     },
   },
-  open: async (witness) => ServerStage.open(await OperatedConsul.open(), witness),
+  open: async (witness) => ServerFixture.open(await OperatedConsul.open(), witness),
 };

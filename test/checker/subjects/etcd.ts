@@ -1,11 +1,11 @@
 /** etcd under the checker. */
 
 import { etcdLogin, etcdPeer, EtcdServer } from '../../support/servers/etcd-server.ts';
-import { etcdWorld } from '../../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { etcdFixture } from '../../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../../support/servers/server-fixtures.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { Repair, Subject } from '../subject.ts';
-import { serverFaults, serverShape, ServerStage } from './on-server.ts';
+import { serverFaults, serverShape, ServerFixture } from './on-server.ts';
 import type { Operated } from './on-server.ts';
 
 class OperatedEtcd implements Operated {
@@ -25,8 +25,8 @@ class OperatedEtcd implements Operated {
     return this.#etcd.dataFolder;
   }
 
-  world(): Promise<ServerWorld> {
-    return etcdWorld(this.#etcd);
+  store(): Promise<StoreFixture> {
+    return etcdFixture(this.#etcd);
   }
 
   access(ports: readonly number[]): object {
@@ -102,15 +102,15 @@ class OperatedEtcd implements Operated {
   }
 }
 
-export const etcd: Subject<ServerStage<OperatedEtcd>> = {
+export const etcd: Subject<ServerFixture<OperatedEtcd>> = {
   ...serverShape,
   missing: etcdPeer?.status === 'ready' ? undefined : (etcdPeer?.reason ?? 'etcd is not set up'),
   faults: {
     ...serverFaults,
-    'rate-limit': { lasts: true, strike: (stage) => stage.limitRate({ isTls: true }) },
+    'rate-limit': { lasts: true, strike: (fixture) => fixture.limitRate({ isTls: true }) },
     fill: { lasts: true, strike: ({ server }) => server.fill() },
     'expire-token': { strike: ({ server }) => server.expireTokens() },
     'change-users': { lasts: true, strike: ({ server }) => server.revokeRole() },
   },
-  open: async (witness) => ServerStage.open(new OperatedEtcd(await EtcdServer.start()), witness),
+  open: async (witness) => ServerFixture.open(new OperatedEtcd(await EtcdServer.start()), witness),
 };

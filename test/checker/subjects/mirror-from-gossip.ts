@@ -10,12 +10,12 @@ import type { Registry } from 'folkmoot/registry';
 import { cutOffSince } from '../../../src/backends/mirror/candidates.ts';
 import type { Child } from '../../support/processes/child.ts';
 import { EtcdServer } from '../../support/servers/etcd-server.ts';
-import { etcdWorld } from '../../support/servers/server-worlds.ts';
+import { etcdFixture } from '../../support/servers/server-fixtures.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { View } from '../history.ts';
 import { ownerOf, viewOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';
-import type { Repair, Stage, Subject, Witness } from '../subject.ts';
+import type { Repair, Fixture, Subject, Witness } from '../subject.ts';
 import { etcd } from './etcd.ts';
 import { GatedAgent } from './gated-agent.ts';
 import { startMirror } from './mirror.ts';
@@ -30,7 +30,7 @@ interface Pair {
   restart(): void;
 }
 
-class GossipMirrorStage implements Stage {
+class GossipMirrorFixture implements Fixture {
   readonly #reader: Registry;
   readonly #pairs: readonly Pair[];
   #repair: Repair | void = undefined;
@@ -40,10 +40,10 @@ class GossipMirrorStage implements Stage {
     this.#pairs = pairs;
   }
 
-  static async open(witness: Witness): Promise<GossipMirrorStage> {
+  static async open(witness: Witness): Promise<GossipMirrorFixture> {
     const target = witness.keep(await EtcdServer.start());
-    const world = witness.keep(await etcdWorld(target));
-    const reader = witness.keep(await world.open('reader', { ttlMs }));
+    const store = witness.keep(await etcdFixture(target));
+    const reader = witness.keep(await store.open('reader', { ttlMs }));
     const node = witness.keep(await createNode({ name: 'a', bind: '127.0.0.1:0', logger: false }));
     witness.born('a', ownerOf(await createRegistry(node)));
     witness.read('the reader of the copies', reader);
@@ -56,7 +56,7 @@ class GossipMirrorStage implements Stage {
       witness.watch(() => ({ [`mirror ${name}`]: pair.mirror }));
       return pair;
     });
-    return new GossipMirrorStage(reader, await Promise.all(pairs));
+    return new GossipMirrorFixture(reader, await Promise.all(pairs));
   }
 
   async inspect(): Promise<Record<string, View>> {
@@ -87,12 +87,12 @@ class GossipMirrorStage implements Stage {
   }
 }
 
-const faultOf = (fault: Parameters<GossipMirrorStage['strike']>[1]) => ({
+const faultOf = (fault: Parameters<GossipMirrorFixture['strike']>[1]) => ({
   targets: roles,
-  strike: (stage: GossipMirrorStage, role: string) => stage.strike(role, fault),
+  strike: (fixture: GossipMirrorFixture, role: string) => fixture.strike(role, fault),
 });
 
-export const mirrorFromGossip: Subject<GossipMirrorStage> = {
+export const mirrorFromGossip: Subject<GossipMirrorFixture> = {
   missing: etcd.missing,
   owners: ['a'],
   instancesEach: 6,
@@ -108,5 +108,5 @@ export const mirrorFromGossip: Subject<GossipMirrorStage> = {
       return () => pair.restart();
     }),
   },
-  open: (witness) => GossipMirrorStage.open(witness),
+  open: (witness) => GossipMirrorFixture.open(witness),
 };

@@ -6,13 +6,13 @@ import { createObserver } from 'folkmoot/observer';
 
 import { Child } from '../../support/processes/child.ts';
 import { etcdLogin, EtcdServer } from '../../support/servers/etcd-server.ts';
-import { etcdWorld } from '../../support/servers/server-worlds.ts';
+import { etcdFixture } from '../../support/servers/server-fixtures.ts';
 import { TcpGate } from '../../support/network/tcp-gate.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { View } from '../history.ts';
 import { ownerOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';
-import type { Repair, Stage, Subject, Witness } from '../subject.ts';
+import type { Repair, Fixture, Subject, Witness } from '../subject.ts';
 import { etcd } from './etcd.ts';
 import { GatedAgent } from './gated-agent.ts';
 
@@ -35,7 +35,7 @@ interface Sides {
   readonly target: GatedAgent;
 }
 
-class MirrorStage implements Stage {
+class MirrorFixture implements Fixture {
   readonly sides: Sides;
   readonly #witness: Witness;
   readonly #mirrors = new Set<Child>();
@@ -45,26 +45,26 @@ class MirrorStage implements Stage {
     this.sides = sides;
   }
 
-  static async open(witness: Witness): Promise<MirrorStage> {
+  static async open(witness: Witness): Promise<MirrorFixture> {
     const source = witness.keep(await EtcdServer.start());
-    const world = witness.keep(await etcdWorld(source));
+    const store = witness.keep(await etcdFixture(source));
     for (const name of owners) {
-      witness.born(name, ownerOf(witness.keep(await world.open(name, { ttlMs }))));
+      witness.born(name, ownerOf(witness.keep(await store.open(name, { ttlMs }))));
     }
     const gate = witness.keep(await TcpGate.inFrontOf(source.port));
     const config = { registry: true, registry_services_per_node_max: places };
     const target = await GatedAgent.start(witness, { name: 'target', config });
-    const stage = witness.keep(new MirrorStage(witness, { source, gate, target }));
+    const fixture = witness.keep(new MirrorFixture(witness, { source, gate, target }));
     witness.watch(() => ({
       source: source.child,
       ...Object.fromEntries(
-        [...stage.#mirrors].map((child, index) => [`mirror ${index + 1}`, child]),
+        [...fixture.#mirrors].map((child, index) => [`mirror ${index + 1}`, child]),
       ),
     }));
     const observer = witness.keep(await createObserver({ address: target.address, logger: false }));
     witness.read('the reader of the copies', observer.registry);
-    await Promise.all([stage.#start(), stage.#start()]);
-    return stage;
+    await Promise.all([fixture.#start(), fixture.#start()]);
+    return fixture;
   }
 
   async inspect(): Promise<Record<string, View>> {
@@ -159,28 +159,28 @@ function stateOf({ lines }: Child): Record<'name' | 'chosen', string | undefined
   return { name: line.split(' ')[1], chosen: /(\w+) works/.exec(line)?.[1] };
 }
 
-export const mirror: Subject<MirrorStage> = {
+export const mirror: Subject<MirrorFixture> = {
   missing: etcd.missing,
   owners,
   instancesEach,
   ttlMs,
   faults: {
-    kill: { lasts: true, strike: (stage) => stage.end('working', 'SIGKILL') },
-    stop: { lasts: true, strike: (stage) => stage.end('working', 'SIGINT') },
-    'kill-standby': { lasts: true, strike: (stage) => stage.end('standby', 'SIGKILL') },
+    kill: { lasts: true, strike: (fixture) => fixture.end('working', 'SIGKILL') },
+    stop: { lasts: true, strike: (fixture) => fixture.end('working', 'SIGINT') },
+    'kill-standby': { lasts: true, strike: (fixture) => fixture.end('standby', 'SIGKILL') },
     pause: {
       lasts: true,
       targets: ['working', 'standby'],
-      strike: (stage, role) => stage.pause(role),
+      strike: (fixture, role) => fixture.pause(role),
     },
-    'kill-source': { lasts: true, strike: (stage) => stage.killSource(true) },
-    'wipe-source': { lasts: true, strike: (stage) => stage.killSource(false) },
+    'kill-source': { lasts: true, strike: (fixture) => fixture.killSource(true) },
+    'wipe-source': { lasts: true, strike: (fixture) => fixture.killSource(false) },
     'pause-source': { lasts: true, strike: ({ sides }) => pauseChild(sides.source.child) },
-    'cut-source': { lasts: true, strike: (stage) => stage.cutSource() },
+    'cut-source': { lasts: true, strike: (fixture) => fixture.cutSource() },
     'silence-source': { strike: ({ sides }) => void sides.gate.silence() },
-    'silence-target': { strike: (stage) => stage.silenceTarget() },
-    'kill-target': { lasts: true, strike: (stage) => stage.killTarget() },
-    'cut-target': { lasts: true, strike: (stage) => stage.cutTarget() },
+    'silence-target': { strike: (fixture) => fixture.silenceTarget() },
+    'kill-target': { lasts: true, strike: (fixture) => fixture.killTarget() },
+    'cut-target': { lasts: true, strike: (fixture) => fixture.cutTarget() },
   },
-  open: (witness) => MirrorStage.open(witness),
+  open: (witness) => MirrorFixture.open(witness),
 };

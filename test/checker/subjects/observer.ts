@@ -9,13 +9,13 @@ import { freePort } from '../../support/machine/ports.ts';
 import type { View } from '../history.ts';
 import { ownerOf } from '../program.mjs';
 import { pauseChild } from '../subject.ts';
-import type { Repair, Stage, Subject, Witness } from '../subject.ts';
+import type { Repair, Fixture, Subject, Witness } from '../subject.ts';
 import { GatedAgent } from './gated-agent.ts';
 
 const ip = '127.0.0.1';
 const agents = ['1', '2'];
 
-class ObserverStage implements Stage {
+class ObserverFixture implements Fixture {
   readonly #witness: Witness;
   readonly #owners = new Map<string, FolkmootNode>();
   readonly #agents = new Map<string, GatedAgent>();
@@ -27,23 +27,23 @@ class ObserverStage implements Stage {
     this.#seed = seed;
   }
 
-  static async open(witness: Witness): Promise<ObserverStage> {
+  static async open(witness: Witness): Promise<ObserverFixture> {
     const seed = `${ip}:${await freePort(ip)}`;
-    const stage = witness.keep(new ObserverStage(witness, seed));
-    await stage.#startOwner('a', seed);
-    await stage.#startOwner('b', `${ip}:${await freePort(ip)}`);
+    const fixture = witness.keep(new ObserverFixture(witness, seed));
+    await fixture.#startOwner('a', seed);
+    await fixture.#startOwner('b', `${ip}:${await freePort(ip)}`);
     await Promise.all(
       agents.map(async (name) => {
         const options = { name: `agent-${name}`, flags: ['-registry', `-retry-join=${seed}`] };
-        stage.#agents.set(name, await GatedAgent.start(witness, options));
+        fixture.#agents.set(name, await GatedAgent.start(witness, options));
       }),
     );
     for (const names of [['1'], ['1', '2'], ['2', '1']]) {
-      const address = names.map((name) => stage.agent(name).gatedAddress);
+      const address = names.map((name) => fixture.agent(name).gatedAddress);
       const observer = witness.keep(await createObserver({ address, logger: false }));
       witness.read(`the observer of ${names.join(' or ')}`, observer.registry);
     }
-    return stage;
+    return fixture;
   }
 
   async inspect(): Promise<Record<string, View>> {
@@ -85,7 +85,7 @@ class ObserverStage implements Stage {
   }
 }
 
-export const observer: Subject<ObserverStage> = {
+export const observer: Subject<ObserverFixture> = {
   missing: undefined,
   owners: ['a', 'b'],
   instancesEach: 3,
@@ -95,21 +95,21 @@ export const observer: Subject<ObserverStage> = {
     kill: {
       lasts: true,
       targets: agents,
-      strike: (stage, name) => stage.agent(name).end('SIGKILL'),
+      strike: (fixture, name) => fixture.agent(name).end('SIGKILL'),
     },
     stop: {
       lasts: true,
       targets: agents,
-      strike: (stage, name) => stage.agent(name).end('SIGINT'),
+      strike: (fixture, name) => fixture.agent(name).end('SIGINT'),
     },
-    'kill-both': { lasts: true, strike: (stage) => stage.killAgents() },
+    'kill-both': { lasts: true, strike: (fixture) => fixture.killAgents() },
     pause: {
       lasts: true,
       targets: agents,
-      strike: (stage, name) => pauseChild(stage.agent(name).child),
+      strike: (fixture, name) => pauseChild(fixture.agent(name).child),
     },
-    cut: { lasts: true, targets: agents, strike: (stage, name) => stage.agent(name).cut() },
-    'kill-owner': { lasts: true, strike: (stage) => stage.killOwner() },
+    cut: { lasts: true, targets: agents, strike: (fixture, name) => fixture.agent(name).cut() },
+    'kill-owner': { lasts: true, strike: (fixture) => fixture.killOwner() },
   },
-  open: (witness) => ObserverStage.open(witness),
+  open: (witness) => ObserverFixture.open(witness),
 };

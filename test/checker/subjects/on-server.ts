@@ -11,21 +11,21 @@ import type { Registry } from 'folkmoot/registry';
 import type { Child } from '../../support/processes/child.ts';
 import { everySecond, startHttpGate } from '../../support/network/http-gate.ts';
 import { startMuteServer } from '../../support/network/mute-server.ts';
-import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import type { StoreFixture } from '../../support/servers/server-fixtures.ts';
 import type { TcpGate } from '../../support/network/tcp-gate.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { View } from '../history.ts';
 import { ownerOf, viewOf } from '../program.mjs';
 import { instancesOf, pauseChild } from '../subject.ts';
-import type { Fault, Repair, Stage, Witness } from '../subject.ts';
+import type { Fault, Repair, Fixture, Witness } from '../subject.ts';
 
 /** A server as its operator handles it. */
 export interface Operated extends AsyncDisposable {
   readonly child: Child | undefined;
   readonly dataFolder: string;
   /** A new way to it, which can be cut by itself. */
-  world(): Promise<ServerWorld>;
+  store(): Promise<StoreFixture>;
   /** The options with which a registry reaches it at these ports, and always has the current credentials. */
   access(ports: readonly number[]): object;
   /** Replaces the registries' token or password. */
@@ -45,31 +45,31 @@ const reader = 'reader';
 
 export const serverShape = { owners, instancesEach: 3, ttlMs };
 
-export class ServerStage<Server extends Operated> implements Stage {
+export class ServerFixture<Server extends Operated> implements Fixture {
   readonly server: Server;
   readonly #witness: Witness;
   /** Each registry with its way to the server. */
-  readonly #clients = new Map<string, { registry: Registry; world: ServerWorld }>();
+  readonly #clients = new Map<string, { registry: Registry; store: StoreFixture }>();
   /** Holds the backup. */
   readonly #folder: string;
-  readonly #newcomers: ServerWorld;
+  readonly #newcomers: StoreFixture;
   #hasBackup = false;
 
-  private constructor(server: Server, witness: Witness, folder: string, newcomers: ServerWorld) {
+  private constructor(server: Server, witness: Witness, folder: string, newcomers: StoreFixture) {
     this.server = server;
     this.#witness = witness;
     this.#folder = folder;
     this.#newcomers = newcomers;
   }
 
-  static async open<S extends Operated>(server: S, witness: Witness): Promise<ServerStage<S>> {
+  static async open<S extends Operated>(server: S, witness: Witness): Promise<ServerFixture<S>> {
     witness.keep(server);
     witness.watch(() => ({ server: server.child }));
     const folder = witness.keep(temporaryFolder()).path;
-    const stage = new ServerStage(server, witness, folder, witness.keep(await server.world()));
-    witness.keep({ [Symbol.asyncDispose]: () => stage.#closeAll() });
-    await Promise.all([...owners, reader].map((name) => stage.#start(name)));
-    return stage;
+    const fixture = new ServerFixture(server, witness, folder, witness.keep(await server.store()));
+    witness.keep({ [Symbol.asyncDispose]: () => fixture.#closeAll() });
+    await Promise.all([...owners, reader].map((name) => fixture.#start(name)));
+    return fixture;
   }
 
   async inspect(): Promise<Record<string, View>> {
@@ -122,7 +122,7 @@ export class ServerStage<Server extends Operated> implements Stage {
   }
 
   async cut(names: readonly string[]): Promise<Repair> {
-    const gates = names.flatMap((name) => this.#clients.get(name)?.world.server ?? []);
+    const gates = names.flatMap((name) => this.#clients.get(name)?.store.server ?? []);
     await Promise.all(gates.map((gate) => gate.cut()));
     return async () => void (await Promise.all(gates.map((gate) => gate.mend())));
   }
@@ -181,11 +181,11 @@ export class ServerStage<Server extends Operated> implements Stage {
   }
 
   get #gates(): readonly TcpGate[] {
-    return [...this.#clients.values()].map(({ world }) => world.gate);
+    return [...this.#clients.values()].map(({ store }) => store.gate);
   }
 
   #gateOf(name: string): TcpGate | undefined {
-    return this.#clients.get(name)?.world.gate;
+    return this.#clients.get(name)?.store.gate;
   }
 
   get #backup(): string {
@@ -193,13 +193,13 @@ export class ServerStage<Server extends Operated> implements Stage {
   }
 
   async #start(name: string): Promise<void> {
-    const world = await this.server.world();
+    const store = await this.server.store();
     // A server that has just started may not take connections or know its users yet.
     const registry = await waitFor(
-      () => world.open(name, { ttlMs, ...this.server.access([world.gate.port]) }),
+      () => store.open(name, { ttlMs, ...this.server.access([store.gate.port]) }),
       { deadlineMs: 60_000 },
     );
-    this.#clients.set(name, { registry, world });
+    this.#clients.set(name, { registry, store });
     if (name !== reader) this.#witness.born(name, ownerOf(registry));
     this.#witness.read(name, registry);
   }
@@ -207,7 +207,7 @@ export class ServerStage<Server extends Operated> implements Stage {
   async #end(name: string): Promise<void> {
     const client = this.#clients.get(name);
     this.#clients.delete(name);
-    await client?.world.server.cut();
+    await client?.store.server.cut();
     await client?.registry.close();
   }
 
@@ -217,34 +217,38 @@ export class ServerStage<Server extends Operated> implements Stage {
 }
 
 export const serverFaults = {
-  kill: { lasts: true, strike: (stage) => stage.kill('keep') },
-  pause: { lasts: true, strike: (stage) => pauseChild(stage.server.child) },
-  cut: { lasts: true, strike: (stage) => stage.cut([...owners, reader]) },
-  wipe: { lasts: true, strike: (stage) => stage.kill('wipe') },
-  'back-up': { isPreparation: true, strike: (stage) => stage.backUp() },
-  restore: { lasts: true, after: 'back-up', strike: (stage) => stage.kill('restore') },
+  kill: { lasts: true, strike: (fixture) => fixture.kill('keep') },
+  pause: { lasts: true, strike: (fixture) => pauseChild(fixture.server.child) },
+  cut: { lasts: true, strike: (fixture) => fixture.cut([...owners, reader]) },
+  wipe: { lasts: true, strike: (fixture) => fixture.kill('wipe') },
+  'back-up': { isPreparation: true, strike: (fixture) => fixture.backUp() },
+  restore: { lasts: true, after: 'back-up', strike: (fixture) => fixture.kill('restore') },
   'delete-entry': {
     targets: instancesOf(serverShape),
-    strike: (stage, instance) => stage.deleteEntry(instance),
+    strike: (fixture, instance) => fixture.deleteEntry(instance),
   },
-  silence: { targets: [...owners, reader], strike: (stage, name) => stage.silence(name, 0) },
+  silence: { targets: [...owners, reader], strike: (fixture, name) => fixture.silence(name, 0) },
   // Renewals use their connection three times in a TTL, so only watches are idle for longer.
   'silence-watches': {
-    strike: async (stage) => {
+    strike: async (fixture) => {
       await pause(ttlMs / 2);
-      stage.silence(reader, ttlMs / 2.5);
+      fixture.silence(reader, ttlMs / 2.5);
     },
   },
   'short-proxy': {
     targets: [...owners, reader],
-    strike: (stage, name) => stage.proxy(name, ttlMs / 2),
+    strike: (fixture, name) => fixture.proxy(name, ttlMs / 2),
   },
-  'silent-server': { strike: (stage) => stage.startBehindSilentServer() },
+  'silent-server': { strike: (fixture) => fixture.startBehindSilentServer() },
   'renew-credentials': { strike: ({ server }) => server.renewCredentials() },
-  'cut-reader': { lasts: true, strike: (stage) => stage.cut([reader]) },
-  'cut-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.cutOwner(name) },
-  'kill-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.killOwner(name) },
-} satisfies Record<string, Fault<ServerStage<Operated>>>;
+  'cut-reader': { lasts: true, strike: (fixture) => fixture.cut([reader]) },
+  'cut-owner': { lasts: true, targets: owners, strike: (fixture, name) => fixture.cutOwner(name) },
+  'kill-owner': {
+    lasts: true,
+    targets: owners,
+    strike: (fixture, name) => fixture.killOwner(name),
+  },
+} satisfies Record<string, Fault<ServerFixture<Operated>>>;
 
 /** By `cp`, which leaves out the 64 MB that etcd and ZooKeeper allocate ahead for their logs. */
 async function copy(from: string, to: string): Promise<void> {

@@ -16,7 +16,7 @@ import { makeFolder, removeFolder } from '../../support/machine/temporary-folder
 import { waitFor } from '../../support/results/wait-for.ts';
 import type { Refusal, View } from '../history.ts';
 import { pauseChild } from '../subject.ts';
-import type { Repair, Stage, Subject, Witness } from '../subject.ts';
+import type { Repair, Fixture, Subject, Witness } from '../subject.ts';
 
 const script = fileURLToPath(new URL('sharing-process.mjs', import.meta.url));
 const owners = ['a', 'b', 'c', 'd'];
@@ -43,7 +43,7 @@ class SharingProcess {
   }
 }
 
-class SharedStage implements Stage {
+class SharedFixture implements Fixture {
   readonly #witness: Witness;
   readonly #other: FolkmootNode;
   readonly #folder: string;
@@ -71,7 +71,7 @@ class SharedStage implements Stage {
     this.#configuredKey = place.key;
   }
 
-  static async open(witness: Witness): Promise<SharedStage> {
+  static async open(witness: Witness): Promise<SharedFixture> {
     const key = newKey();
     const options = {
       name: 'other',
@@ -82,16 +82,16 @@ class SharedStage implements Stage {
     const other = witness.keep(await createNode({ ...options, runtime: 'inline', logger: false }));
     witness.read('the other member', await createRegistry(other));
     const folder = makeFolder();
-    const stage = witness.keep(
-      new SharedStage(witness, other, { folder, key, bind: `${ip}:${await freePort(ip)}` }),
+    const fixture = witness.keep(
+      new SharedFixture(witness, other, { folder, key, bind: `${ip}:${await freePort(ip)}` }),
     );
     witness.watch(() =>
-      Object.fromEntries([...stage.#processes].map(([name, { child }]) => [name, child])),
+      Object.fromEntries([...fixture.#processes].map(([name, { child }]) => [name, child])),
     );
-    await mkdir(stage.#socketFolder);
-    for (const name of owners) stage.#start(name);
-    await stage.#allStarted();
-    return stage;
+    await mkdir(fixture.#socketFolder);
+    for (const name of owners) fixture.#start(name);
+    await fixture.#allStarted();
+    return fixture;
   }
 
   /** All must be one node that has the cluster's key and no other. */
@@ -236,26 +236,26 @@ class SharedStage implements Stage {
   }
 }
 
-export const shared: Subject<SharedStage> = {
+export const shared: Subject<SharedFixture> = {
   missing: undefined,
   owners,
   instancesEach: 2,
   // A new primary waits this long for the other processes.
   ttlMs: 3_000,
   faults: {
-    kill: { targets: owners, strike: (stage, name) => stage.kill([name]) },
+    kill: { targets: owners, strike: (fixture, name) => fixture.kill([name]) },
     'kill-oldest': {
       targets: ['1', '2', '3'],
-      strike: (stage, count) => stage.killOldest(Number(count)),
+      strike: (fixture, count) => fixture.killOldest(Number(count)),
     },
-    'kill-all': { strike: (stage) => stage.killAll() },
-    'stop-oldest': { strike: (stage) => stage.stopOldest() },
-    pause: { lasts: true, targets: owners, strike: (stage, name) => stage.pause(name) },
+    'kill-all': { strike: (fixture) => fixture.killAll() },
+    'stop-oldest': { strike: (fixture) => fixture.stopOldest() },
+    pause: { lasts: true, targets: owners, strike: (fixture, name) => fixture.pause(name) },
     'remove-socket': {
       targets: ['file', 'folder'],
-      strike: (stage, what) => stage.removeSocket(what),
+      strike: (fixture, what) => fixture.removeSocket(what),
     },
-    'rotate-key': { strike: (stage) => stage.rotateKey() },
+    'rotate-key': { strike: (fixture) => fixture.rotateKey() },
   },
-  open: (witness) => SharedStage.open(witness),
+  open: (witness) => SharedFixture.open(witness),
 };

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
 import { Frames, JuteReader, JuteWriter } from '../../../src/backends/zookeeper/jute.ts';
-import { zooKeeperAccess } from '../../support/servers/server-worlds.ts';
+import { zooKeeperAccess } from '../../support/servers/server-fixtures.ts';
 
 const operations = {
   create: 1,

@@ -1,11 +1,11 @@
 /** ZooKeeper under the checker. It has no tokens: what expires there is a session, after each long fault. */
 
-import { zooKeeperWorld } from '../../support/servers/server-worlds.ts';
-import type { ServerWorld } from '../../support/servers/server-worlds.ts';
+import { zooKeeperFixture } from '../../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../../support/servers/server-fixtures.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../../support/servers/zookeeper-server.ts';
 import type { Repair, Subject } from '../subject.ts';
-import { serverFaults, serverShape, ServerStage } from './on-server.ts';
+import { serverFaults, serverShape, ServerFixture } from './on-server.ts';
 import type { Operated } from './on-server.ts';
 import { passwords, permissions, ZooKeeperShell } from './zookeeper-shell.ts';
 
@@ -29,8 +29,8 @@ class OperatedZooKeeper implements Operated {
     return this.#server.dataFolder;
   }
 
-  world(): Promise<ServerWorld> {
-    return zooKeeperWorld(this.#server);
+  store(): Promise<StoreFixture> {
+    return zooKeeperFixture(this.#server);
   }
 
   access(ports: readonly number[]): object {
@@ -100,15 +100,15 @@ async function below(shell: ZooKeeperShell, paths: readonly string[]): Promise<r
   return children;
 }
 
-export const zookeeper: Subject<ServerStage<OperatedZooKeeper>> = {
+export const zookeeper: Subject<ServerFixture<OperatedZooKeeper>> = {
   ...serverShape,
   missing: hasZooKeeper ? undefined : 'ZooKeeper is not installed',
   faults: {
     ...serverFaults,
-    'rate-limit': { lasts: true, strike: (stage) => stage.throttle() },
+    'rate-limit': { lasts: true, strike: (fixture) => fixture.throttle() },
     fill: { lasts: true, strike: ({ server }) => server.fill() },
     'change-users': { lasts: true, strike: ({ server }) => server.narrowPermissions() },
   },
   open: async (witness) =>
-    ServerStage.open(new OperatedZooKeeper(await ZooKeeperServer.start()), witness),
+    ServerFixture.open(new OperatedZooKeeper(await ZooKeeperServer.start()), witness),
 };

@@ -9,11 +9,11 @@ import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { RunningScript } from '../../../src/agent/handlers/running-script.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { userEventOf } from '../../support/agents/handler-events.ts';
-import { stage } from './handler-stage.ts';
+import { setUp } from './handler-setup.ts';
 
 describe('concurrent scripts', () => {
   it('start in order: each is spawned only when the one before it has got its pipes', async () => {
-    await using on = await stage(['user=true'], { concurrency: 4 });
+    await using on = await setUp(['user=true'], { concurrency: 4 });
     const children: ChildProcess[] = [];
     const stillStarting: number[] = [];
     const onSpawn = (message: unknown): void => {
@@ -30,14 +30,14 @@ describe('concurrent scripts', () => {
 
   it('all run, although the agent stops right after their events', async () => {
     const limits = { handlerCloseMs: 20_000 };
-    await using on = await stage(['user=echo ran >>$OUT'], { concurrency: 3 }, limits);
+    await using on = await setUp(['user=echo ran >>$OUT'], { concurrency: 3 }, limits);
     for (const name of 'abc') on.handlers.handle(userEventOf({ name }));
     await on.handlers.close();
     expect(await on.out()).toBe('ran\nran\nran\n');
   });
 
   it('do not start if they are killed before their turn', async () => {
-    await using on = await stage([]);
+    await using on = await setUp([]);
     const run = (script: string, turn: Promise<void>): RunningScript =>
       new RunningScript({
         script,

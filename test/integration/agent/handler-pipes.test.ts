@@ -10,10 +10,10 @@ import { hasExited } from '../../support/machine/processes.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { userEventOf } from '../../support/agents/handler-events.ts';
-import { expectLogged, stage } from './handler-stage.ts';
+import { expectLogged, setUp } from './handler-setup.ts';
 
 it('a script can open its standard streams by their paths', async () => {
-  await using on = await stage([
+  await using on = await setUp([
     'set -e; echo 1 >/dev/stderr; cat /dev/stdin; echo 3 >/dev/stdout',
   ]);
   on.handlers.handle(userEventOf({ name: 'e', payload: '2' }));
@@ -21,7 +21,7 @@ it('a script can open its standard streams by their paths', async () => {
 });
 
 it('a script gets its input although its PATH has no programs', async () => {
-  await using on = await stage(['read line; echo "$line"'], {
+  await using on = await setUp(['read line; echo "$line"'], {
     environment: { PATH: '/nowhere' },
   });
   on.handlers.handle(userEventOf({ name: 'e', payload: 'x' }));
@@ -29,7 +29,7 @@ it('a script gets its input although its PATH has no programs', async () => {
 });
 
 it('a script keeps its output and exit code if it sends SIGTERM to its own group', async () => {
-  await using on = await stage([
+  await using on = await setUp([
     'trap "" TERM; head -c 1000000 /dev/zero; kill 0; echo end; exit 3',
   ]);
   on.handlers.handle(userEventOf({ name: 'e' }));
@@ -38,7 +38,7 @@ it('a script keeps its output and exit code if it sends SIGTERM to its own group
 });
 
 it('a timeout kills a script that ignores SIGTERM and has redirected its output', async () => {
-  await using on = await stage(
+  await using on = await setUp(
     ['trap "" TERM; exec >$OUT 2>&1; echo $$; exec sleep 200'],
     { timeoutMs: 2_000 },
     { handlerKillMs: 500 },
@@ -49,7 +49,7 @@ it('a timeout kills a script that ignores SIGTERM and has redirected its output'
 });
 
 it("a script is the agent's child, and leads its process group", async () => {
-  await using on = await stage(['kill -0 -$$ && echo $PPID']);
+  await using on = await setUp(['kill -0 -$$ && echo $PPID']);
   on.handlers.handle(userEventOf({ name: 'e' }));
   await expectLogged(on, `debug Event 'user' script output: ${process.pid}\n`);
 });

@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 
-import { stage } from './handler-stage.ts';
+import { setUp } from './handler-setup.ts';
 
 it.each([
   'PGPASSWORD=… psql --host db.internal',
@@ -18,6 +18,6 @@ it.each([
   'deploy --user=me:…',
   'redis-cli -u redis://localhost; date -u +%H:%M:%S.%N',
 ])('a handler loses only its secret: %s', async (shown) => {
-  await using staged = await stage([`user=${shown.replace('…', 'hush-hush')}`]);
-  expect([...staged.handlers.byEvent().values()]).toEqual([shown]);
+  await using fixture = await setUp([`user=${shown.replace('…', 'hush-hush')}`]);
+  expect([...fixture.handlers.byEvent().values()]).toEqual([shown]);
 });

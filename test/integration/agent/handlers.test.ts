@@ -9,11 +9,11 @@ import { describe, expect, it } from 'vitest';
 import { hasExited } from '../../support/machine/processes.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { memberOf, queryOf, userEventOf } from '../../support/agents/handler-events.ts';
-import { expectLogged, stage } from './handler-stage.ts';
-import type { Stage } from './handler-stage.ts';
+import { expectLogged, setUp } from './handler-setup.ts';
+import type { Setup } from './handler-setup.ts';
 
 /** Waits until what the scripts have written is this. */
-async function expectWritten(on: Stage, text: string): Promise<void> {
+async function expectWritten(on: Setup, text: string): Promise<void> {
   await waitFor(async () => (await on.out()) === text, {
     describe: `the scripts have written ${JSON.stringify(text)}`,
     everyMs: 10,
@@ -31,7 +31,7 @@ const joined = (...names: readonly string[]) =>
 describe('a script', () => {
   // Go: TestScriptEventHandler
   it('gets a join in its environment, with one input line for each member', async () => {
-    await using on = await stage([
+    await using on = await setUp([
       'echo "$SERF_EVENT $SERF_SELF_NAME $SERF_SELF_ROLE $SERF_TAG_DC $SERF_TAG_BAD_TAG $os_env_var" >>$OUT; cat >>$OUT',
     ]);
     const foo = memberOf({ name: 'foo', ip: '1.2.3.4', tags: { role: 'bar', foo: 'bar' } });
@@ -44,7 +44,7 @@ describe('a script', () => {
 
   // Go: TestScriptUserEventHandler
   it('gets the name, time and payload of a user event', async () => {
-    await using on = await stage([
+    await using on = await setUp([
       'user=echo "$SERF_EVENT $SERF_USER_EVENT $SERF_USER_LTIME" >>$OUT; cat >>$OUT',
     ]);
     on.handlers.handle(userEventOf({ name: 'baz', payload: 'foobar' }));
@@ -53,7 +53,7 @@ describe('a script', () => {
 
   // Go: TestScriptQueryEventHandler
   it('gets the name, time and payload of a query', async () => {
-    await using on = await stage([
+    await using on = await setUp([
       'query=echo "$SERF_EVENT $SERF_QUERY_NAME $SERF_QUERY_LTIME" >>$OUT; cat >>$OUT',
     ]);
     on.handlers.handle(queryOf({ name: 'uptime', time: 42, payload: 'load average' }));
@@ -61,27 +61,27 @@ describe('a script', () => {
   });
 
   it('sees the tags as they are when it starts, and $0 as under Serf’s agent', async () => {
-    await using on = await stage(['echo "$SERF_TAG_DC $0 $#" >>$OUT']);
+    await using on = await setUp(['echo "$SERF_TAG_DC $0 $#" >>$OUT']);
     on.tags = new Map([['dc', 'west']]);
     on.handlers.handle(joined('a'));
     await expectWritten(on, 'west /bin/sh 0\n');
   });
 
   it('need not read its input, however long that is', async () => {
-    await using on = await stage(['exec <&-; echo done >>$OUT']);
+    await using on = await setUp(['exec <&-; echo done >>$OUT']);
     on.handlers.handle(userEventOf({ name: 'e', payload: 'x'.repeat(1_000_000) }));
     await expectWritten(on, 'done\n');
     expect(on.log.lines.filter((line) => line.startsWith('error'))).toEqual([]);
   });
 
   it('has its output and its error output logged in the order of writing', async () => {
-    await using on = await stage(['echo 1; echo 2 >&2; echo 3; echo 4 >&2']);
+    await using on = await setUp(['echo 1; echo 2 >&2; echo 3; echo 4 >&2']);
     on.handlers.handle(userEventOf({ name: 'e' }));
     await expectLogged(on, "debug Event 'user' script output: 1\n2\n3\n4\n");
   });
 
   it('keeps the last 8,192 bytes of its output, with a notice that the rest was cut', async () => {
-    await using on = await stage(['head -c 10000 /dev/zero | tr "\\0" a; printf end']);
+    await using on = await setUp(['head -c 10000 /dev/zero | tr "\\0" a; printf end']);
     on.handlers.handle(userEventOf({ name: 'e' }));
     await expectLogged(on, `debug Event 'user' script output: ${'a'.repeat(8189)}end`);
     expect(on.log.lines[0]).toMatch(
@@ -90,7 +90,7 @@ describe('a script', () => {
   });
 
   it('that fails or is missing is logged as an error, and the next script runs', async () => {
-    await using on = await stage([
+    await using on = await setUp([
       'exit 3',
       'no-such-script-anywhere',
       'kill -9 $$',
@@ -106,7 +106,7 @@ describe('a script', () => {
   });
 
   it('with Windows line endings causes an error that names them', async () => {
-    await using on = await stage([]);
+    await using on = await setUp([]);
     const path = join(on.path, 'saved.sh');
     await writeFile(path, '#!/bin/sh\r\necho\r\n', { mode: 0o755 });
     on.handlers.reload([path, 'echo ran >>$OUT']);
@@ -118,7 +118,7 @@ describe('a script', () => {
   });
 
   it('that cannot be started is an error in the log, and the next one runs', async () => {
-    await using on = await stage(['echo 1 >>$OUT', 'user:next=echo 2 >>$OUT']);
+    await using on = await setUp(['echo 1 >>$OUT', 'user:next=echo 2 >>$OUT']);
     on.handlers.handle(userEventOf({ name: 'with\0nul' }));
     on.handlers.handle(userEventOf({ name: 'next' }));
     await expectWritten(on, '1\n2\n');
@@ -126,7 +126,7 @@ describe('a script', () => {
   });
 
   it('that is slow causes a warning, and its duration is measured', async () => {
-    await using on = await stage(['cat <$OUT.go'], {}, { handlerSlowMs: 10 });
+    await using on = await setUp(['cat <$OUT.go'], {}, { handlerSlowMs: 10 });
     await fifo(join(on.path, 'out.go'));
     on.handlers.handle(userEventOf({ name: 'e' }));
     await expectLogged(on, "warn Script 'cat <$OUT.go' slow, execution exceeding 0.01s");
@@ -139,7 +139,7 @@ describe('a script', () => {
 
 describe('a query', () => {
   /** Hands a query to the handlers, and says what was answered. */
-  const ask = (on: Stage, name: string, refusal?: Error, encoding?: BufferEncoding): string[] => {
+  const ask = (on: Setup, name: string, refusal?: Error, encoding?: BufferEncoding): string[] => {
     const answers: string[] = [];
     on.handlers.handle(
       queryOf({
@@ -155,7 +155,7 @@ describe('a query', () => {
   };
 
   it('is answered by the output of a script, errors included', async () => {
-    await using on = await stage(['query=echo out; echo err >&2']);
+    await using on = await setUp(['query=echo out; echo err >&2']);
     const answers = ask(on, 'q');
     await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
     expect(answers).toEqual(['out\nerr\n']);
@@ -167,7 +167,7 @@ describe('a query', () => {
       JOIN_TOKEN: 'of-user',
       TOKEN_FILE: '/a/path',
     };
-    await using on = await stage(['query=printf "$FOLKMOOT_RPC_AUTH $JOIN_TOKEN $TOKEN_FILE"'], {
+    await using on = await setUp(['query=printf "$FOLKMOOT_RPC_AUTH $JOIN_TOKEN $TOKEN_FILE"'], {
       environment,
     });
     const answers = ask(on, 'q');
@@ -176,14 +176,14 @@ describe('a query', () => {
   });
 
   it('is answered by binary output byte for byte', async () => {
-    await using on = await stage([String.raw`query=printf '\377\200'`]);
+    await using on = await setUp([String.raw`query=printf '\377\200'`]);
     const answers = ask(on, 'q', undefined, 'hex');
     await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
     expect(answers).toEqual(['ff80']);
   });
 
   it('is not answered by a script that fails or prints nothing', async () => {
-    await using on = await stage(['query=echo out; exit 1', 'query=true', 'query=echo end']);
+    await using on = await setUp(['query=echo out; exit 1', 'query=true', 'query=echo end']);
     const answers = ask(on, 'q');
     await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
     expect(answers).toEqual(['end\n']);
@@ -191,7 +191,7 @@ describe('a query', () => {
   });
 
   it('whose answer is refused leaves a warning', async () => {
-    await using on = await stage(['query=echo out']);
+    await using on = await setUp(['query=echo out']);
     ask(on, 'q', new Error('response exceeds limit of 1024 bytes'));
     await expectLogged(
       on,
@@ -200,7 +200,7 @@ describe('a query', () => {
   });
 
   it('is answered with the output of a script’s background process, for as long as that keeps the pipe open', async () => {
-    await using on = await stage(['query=(read go <$OUT.go; echo late) & echo early']);
+    await using on = await setUp(['query=(read go <$OUT.go; echo late) & echo early']);
     await fifo(join(on.path, 'out.go'));
     const answers = ask(on, 'q');
     await writeFile(join(on.path, 'out.go'), 'go\n');
@@ -214,7 +214,7 @@ describe('events', () => {
     'echo "start $SERF_USER_EVENT" >>$OUT; read go <$OUT.$SERF_USER_EVENT; echo "end $SERF_USER_EVENT" >>$OUT';
 
   it('are handled one after the other, in order, each by all its scripts', async () => {
-    await using on = await stage([
+    await using on = await setUp([
       'user=cat >>$OUT',
       'user:b=echo again >>$OUT',
       'echo last >>$OUT',
@@ -224,7 +224,7 @@ describe('events', () => {
   });
 
   it('are handled concurrently if configured', async () => {
-    await using on = await stage([`user=${slowly}`], { concurrency: 2 });
+    await using on = await setUp([`user=${slowly}`], { concurrency: 2 });
     for (const name of ['a', 'b', 'c']) {
       await fifo(join(on.path, `out.${name}`));
       on.handlers.handle(userEventOf({ name }));
@@ -249,7 +249,7 @@ describe('events', () => {
   });
 
   it('beyond the limit are dropped and counted, and the start and end of that are logged once', async () => {
-    await using on = await stage(['user=cat >>$OUT'], {}, { handlersWaitingMax: 2 });
+    await using on = await setUp(['user=cat >>$OUT'], {}, { handlersWaitingMax: 2 });
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) {
       on.handlers.handle(userEventOf({ name, payload: name }));
     }
@@ -278,7 +278,7 @@ describe('events', () => {
 
   it('about members outlast a flood of user events, keep their place, and have a limit of their own', async () => {
     const specs = ['user=cat >>$OUT', 'member-join=cut -f1 >>$OUT'];
-    await using on = await stage(specs, {}, { handlersWaitingMax: 2 });
+    await using on = await setUp(specs, {}, { handlersWaitingMax: 2 });
     for (const name of ['a', 'b', 'c', 'd'])
       on.handlers.handle(userEventOf({ name, payload: name }));
     for (const name of ['x', 'y', 'z']) on.handlers.handle(joined(name));
@@ -287,7 +287,7 @@ describe('events', () => {
   });
 
   it('are not queued if no script handles them', async () => {
-    await using on = await stage(['user:a=cat >>$OUT'], {}, { handlersWaitingMax: 1 });
+    await using on = await setUp(['user:a=cat >>$OUT'], {}, { handlersWaitingMax: 1 });
     on.handlers.handle(userEventOf({ name: 'a', payload: '1' }));
     for (let count = 0; count < 10; count += 1) on.handlers.handle(joined('x'));
     on.handlers.handle(userEventOf({ name: 'a', payload: '2' }));
@@ -297,7 +297,7 @@ describe('events', () => {
 
 describe('a reload', () => {
   it('applies from the next event on, and the current event finishes with the old scripts', async () => {
-    await using on = await stage(['user=cat >>$OUT', 'user=echo old >>$OUT']);
+    await using on = await setUp(['user=cat >>$OUT', 'user=echo old >>$OUT']);
     on.handlers.handle(userEventOf({ name: 'a', payload: 'a' }));
     on.handlers.handle(userEventOf({ name: 'b', payload: 'b' }));
     on.handlers.reload(['user=echo new >>$OUT']);
@@ -306,7 +306,7 @@ describe('a reload', () => {
   });
 
   it('with a wrong filter changes nothing', async () => {
-    await using on = await stage(['user=cat >>$OUT']);
+    await using on = await setUp(['user=cat >>$OUT']);
     expect(() => on.handlers.reload(['oops=x'])).toThrow(
       expect.objectContaining({ code: 'ERR_OPTION' }),
     );
@@ -320,7 +320,7 @@ describe.concurrent('a timeout', () => {
   const longEnoughMs = 2_000;
 
   it('ends a script and what it started, and the next event is handled', async () => {
-    await using on = await stage(
+    await using on = await setUp(
       ['user:a=sleep 1000 & echo $! >$OUT.pid; wait', 'user:b=cat >>$OUT'],
       { timeoutMs: longEnoughMs },
     );
@@ -337,7 +337,7 @@ describe.concurrent('a timeout', () => {
   });
 
   it('kills a script that does not heed SIGTERM', async () => {
-    await using on = await stage(
+    await using on = await setUp(
       ['user:a=trap "" TERM; echo $$ >$OUT.pid; while :; do sleep 1; done', 'user:b=cat >>$OUT'],
       { timeoutMs: longEnoughMs },
       { handlerKillMs: 50 },
@@ -352,7 +352,7 @@ describe.concurrent('a timeout', () => {
 
 describe('the shutdown', () => {
   it('waits for a script that is almost done, and starts no other', async () => {
-    await using on = await stage(
+    await using on = await setUp(
       ['user=cat >>$OUT; sleep 0.1; echo end >>$OUT'],
       {},
       { handlerCloseMs: 20_000 },
@@ -373,7 +373,7 @@ describe('the shutdown', () => {
   ])(
     'names the events that it would cut off, with a timeout of %i ms',
     async (timeoutMs, times) => {
-      await using on = await stage(['user=true'], { timeoutMs });
+      await using on = await setUp(['user=true'], { timeoutMs });
       const events = [1, 2, 3].map((time) => ({ ...userEventOf({ name: 'a' }), time }));
       for (const event of events) on.handlers.handle(event);
       expect(on.handlers.unfinished()).toEqual(times.map((time) => events[time - 1]));
@@ -381,7 +381,7 @@ describe('the shutdown', () => {
   );
 
   it('names an event whose second script still waits', async () => {
-    await using on = await stage(['user=true', 'user=true']);
+    await using on = await setUp(['user=true', 'user=true']);
     const event = userEventOf({ name: 'a' });
     on.handlers.handle(event);
     expect(on.handlers.unfinished()).toEqual([event]);
@@ -396,7 +396,7 @@ describe('the shutdown', () => {
       'member-leave=cut -f1 >>$OUT',
       'member-leave=echo second >>$OUT',
     ];
-    await using on = await stage(specs, {}, { handlerCloseMs: 20_000 });
+    await using on = await setUp(specs, {}, { handlerCloseMs: 20_000 });
     on.handlers.handle(userEventOf({ name: 'a' }));
     on.handlers.handle(leaveOf('other'));
     on.handlers.handle(leaveOf('ourname'));
@@ -407,7 +407,7 @@ describe('the shutdown', () => {
 
   it('reports scripts for its own leave that could not start in time', async () => {
     const specs = ['member-leave=sleep 1000', 'member-leave=echo second >>$OUT'];
-    await using on = await stage(
+    await using on = await setUp(
       specs,
       { timeoutMs: 1_000_000 },
       { handlerCloseMs: 50, handlerKillMs: 50 },
@@ -419,7 +419,7 @@ describe('the shutdown', () => {
   });
 
   it('leaves a long script running, as the end of Serf’s agent does', async () => {
-    await using on = await stage(
+    await using on = await setUp(
       ['user=echo $$ >>$OUT; read go <$OUT.go; echo end >>$OUT'],
       {},
       { handlerCloseMs: 50 },
@@ -437,7 +437,7 @@ describe('the shutdown', () => {
   });
 
   it('kills a long script that has a timeout, because nothing would enforce the timeout later', async () => {
-    await using on = await stage(
+    await using on = await setUp(
       ['user=echo $$ >>$OUT; sleep 1000'],
       { timeoutMs: 1_000_000 },
       { handlerCloseMs: 50, handlerKillMs: 50 },

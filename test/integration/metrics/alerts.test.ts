@@ -1,4 +1,4 @@
-/** Each shipped alert, judged by `promtool` on what nodes have reported in a scene, beside a second, healthy cluster. */
+/** Each shipped alert, judged by `promtool` on what nodes have reported in a scenario, beside a second, healthy cluster. */
 // @module-tag long
 // @module-tag cpu
 
@@ -18,7 +18,7 @@ import type { Recorder, Recording } from './recording.ts';
 /** The labels that the Prometheus Operator gives a target. */
 const operator = { job: 'shop', namespace: 'shop', service: 'folkmoot-agent' };
 
-interface Scene {
+interface Scenario {
   /** These alerts fire, and no others except `mayFire`, which depend on the moments of the scrapes. */
   readonly fires: readonly string[];
   readonly mayFire?: readonly string[];
@@ -38,7 +38,7 @@ interface Trouble {
 /** For 18 minutes, each trouble lasts `minutes` of each `everyMinutes`. */
 function spells(
   ...all: readonly (readonly [Trouble, minutes: number, everyMinutes: number])[]
-): Scene['play'] {
+): Scenario['play'] {
   return async (recorder) => {
     for (let at = 0; at < 18; at += 0.5) {
       for (const [trouble, minutes, everyMinutes] of all) {
@@ -84,7 +84,7 @@ const blocks = (ms: number, times = 1): Trouble => ({
 });
 
 /** Replaces one node after the other, and then all of them again. At all times, one instance is warming up. */
-function deploying(replace: (recorder: Recorder, name: string) => string): Scene['play'] {
+function deploying(replace: (recorder: Recorder, name: string) => string): Scenario['play'] {
   return async (recorder) => {
     const { cluster, names, setting, pass } = recorder;
     setting.warmUpMs = 90_000;
@@ -108,7 +108,7 @@ const stalled = {
   mayFire: ['NodeUnhealthy'],
 };
 
-const scenes: Readonly<Record<string, Scene>> = {
+const scenarios: Readonly<Record<string, Scenario>> = {
   'a rolling deploy that keeps the names': {
     fires: [],
     play: deploying(({ cluster }, name) => (cluster.restart(name), name)),
@@ -202,7 +202,7 @@ const scenes: Readonly<Record<string, Scene>> = {
   'a member stalls often': { ...stalled, play: spells([stalls, 1.5, 2]) },
 };
 
-async function record(play: Scene['play'], nodes = 5): Promise<Recording> {
+async function record(play: Scenario['play'], nodes = 5): Promise<Recording> {
   const recorder = await startRecorder(nodes);
   await recorder.pass(1);
   await play(recorder);
@@ -216,14 +216,14 @@ async function record(play: Scene['play'], nodes = 5): Promise<Recording> {
   return prolonged(recorder.recording, 40);
 }
 
-it('each alert is tested by a scene', () => {
+it('each alert is tested by a scenario', () => {
   const names = [...readFileSync(rules, 'utf8').matchAll(/alert: Folkmoot(\w+)/g)].map(
     ([, name]) => name,
   );
   const tried = new Set([
     'WrongKey',
     'ReloadFailed',
-    ...Object.values(scenes).flatMap(({ fires }) => fires),
+    ...Object.values(scenarios).flatMap(({ fires }) => fires),
   ]);
   expect(names.filter((name = '') => !tried.has(name))).toEqual([]);
 });
@@ -237,10 +237,10 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     healthy = prolonged(recorder.recording, 40);
   });
 
-  it.each(Object.entries(scenes))(
+  it.each(Object.entries(scenarios))(
     'fire during the fault, and end with it: %s',
-    async (_, scene) => {
-      const recording = await record(scene.play, scene.nodes);
+    async (_, scenario) => {
+      const recording = await record(scenario.play, scenario.nodes);
       const series = [
         ...seriesOf(recording, { job: 'plain' }, asked),
         ...seriesOf(recording, operator, asked),
@@ -254,10 +254,10 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
           })),
         );
       const firing = 'ALERTS{alertstate="firing"}';
-      const certain = `ALERTS{alertstate="firing",alertname!~"Folkmoot(${scene.mayFire?.join('|') ?? ''})"}`;
+      const certain = `ALERTS{alertstate="firing",alertname!~"Folkmoot(${scenario.mayFire?.join('|') ?? ''})"}`;
       const differences = judge(series, (recording.length * scrapeMs) / 60_000, {
-        [`group by (alertname, job) (count_over_time(${certain}[2h]))`]: samples(scene.fires),
-        [`group by (alertname, job) (${firing})`]: samples(scene.stays),
+        [`group by (alertname, job) (count_over_time(${certain}[2h]))`]: samples(scenario.fires),
+        [`group by (alertname, job) (${firing})`]: samples(scenario.stays),
       });
       expect(differences).toBe('');
     },
@@ -281,11 +281,16 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
   });
 
   it.each([
-    { scene: 'processes share a node', names: 'aabb', alive: [2, 2, 2, 2], isCut: false },
-    { scene: 'nodes have ended', names: 'abcd', alive: [2, 2], isCut: false },
-    { scene: 'a node runs on after its leave', names: 'abcd', alive: [3, 3, 3, 3], isCut: false },
-    { scene: 'two halves are apart', names: 'abcd', alive: [2, 2, 2, 2], isCut: true },
-  ])('count the running nodes where $scene', ({ names, alive, isCut }) => {
+    { scenario: 'processes share a node', names: 'aabb', alive: [2, 2, 2, 2], isCut: false },
+    { scenario: 'nodes have ended', names: 'abcd', alive: [2, 2], isCut: false },
+    {
+      scenario: 'a node runs on after its leave',
+      names: 'abcd',
+      alive: [3, 3, 3, 3],
+      isCut: false,
+    },
+    { scenario: 'two halves are apart', names: 'abcd', alive: [2, 2, 2, 2], isCut: true },
+  ])('count the running nodes where $scenario', ({ names, alive, isCut }) => {
     // The second job's targets have their own label `node`, which names their machine.
     const series = names.split('').flatMap((name, at) =>
       [
@@ -325,10 +330,10 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
   });
 
   it.each([
-    { scene: 'stays', values: '0+0x9 1+0x29', hasFired: true, fires: true },
-    { scene: 'is mended late', values: '0+0x9 1+0x19 0+0x9', hasFired: true, fires: false },
-    { scene: 'is mended at once', values: '0+0x9 1+0x3 0+0x25', hasFired: false, fires: false },
-  ])('name an agent whose failed reload $scene', ({ values, hasFired, fires }) => {
+    { scenario: 'stays', values: '0+0x9 1+0x29', hasFired: true, fires: true },
+    { scenario: 'is mended late', values: '0+0x9 1+0x19 0+0x9', hasFired: true, fires: false },
+    { scenario: 'is mended at once', values: '0+0x9 1+0x3 0+0x25', hasFired: false, fires: false },
+  ])('name an agent whose failed reload $scenario', ({ values, hasFired, fires }) => {
     const series = [{ series: 'folkmoot_reload_failed{instance="a"}', values }];
     const alert = [{ labels: '{alertname="FolkmootReloadFailed",instance="a"}', value: 1 }];
     const firing = 'ALERTS{alertstate="firing"}';

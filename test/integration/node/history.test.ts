@@ -111,9 +111,9 @@ describe('a node whose peer was cut off', () => {
     nodes.cutOff(all[3] as FolkmootNode);
     for (const node of watchers) await seesStatus(node, 'd', 'failed');
     for (const node of watchers) {
-      const story = texts(node, 'd').join('\n');
-      expect(story).toMatch(/(?:[abc] probed it|[abc] suspects it)/);
-      expect(story).toMatch(/[abc] declared it failed/);
+      const report = texts(node, 'd').join('\n');
+      expect(report).toMatch(/(?:[abc] probed it|[abc] suspects it)/);
+      expect(report).toMatch(/[abc] declared it failed/);
     }
   });
 });
@@ -126,11 +126,11 @@ describe('a member that left', () => {
     await b.join([formatAddress(a.address)]);
     await b.leave();
     await seesStatus(a, 'b', 'left');
-    const story = texts(a, 'b').join('\n');
-    expect(story).toMatch(
+    const report = texts(a, 'b').join('\n');
+    expect(report).toMatch(
       /It announced that it leaves, or was told to: leave intent at Lamport time \d+, heard from b \(10\.0\.0\.2:7946\)\./,
     );
-    expect(story).toContain('It said itself that it is gone');
+    expect(report).toContain('It said itself that it is gone');
     expect(texts(b, 'b').join('\n')).toContain('The user of b had it leave');
   });
 });

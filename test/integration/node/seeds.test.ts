@@ -19,8 +19,8 @@ import { at, embed } from '../../support/nodes/embedded.ts';
 
 const program = fileURLToPath(new URL('seeds-program.mjs', import.meta.url));
 
-/** What a story prints, once its process has ended by itself. */
-async function tell(story: string): Promise<unknown> {
+/** What a scenario prints, once its process has ended by itself. */
+async function playScenario(scenario: string): Promise<unknown> {
   await using folder = temporaryFolder();
   const domains = 'search shop.svc.test svc.test test other.test more.test\noptions ndots:5';
   await writeFile(join(folder.path, 'resolv.conf'), `nameserver 127.0.0.1\n${domains}\n`);
@@ -29,32 +29,32 @@ async function tell(story: string): Promise<unknown> {
     'mount --bind "$0/resolv.conf" /etc/resolv.conf && mount --bind "$0/hosts" /etc/hosts';
   const script = `ip link set lo up && ${mounts} && exec "$@"`;
   const prefix = ['unshare', '--net', '--mount', 'sh', '-c', script, folder.path];
-  await using child = new Child({ prefix, command: process.execPath, args: [program, story] });
+  await using child = new Child({ prefix, command: process.execPath, args: [program, scenario] });
   // A silent name takes 6 s in each of six domains.
-  await waitFor(() => child.hasEnded, { describe: `${story} ends`, deadlineMs: 30_000 });
+  await waitFor(() => child.hasEnded, { describe: `${scenario} ends`, deadlineMs: 30_000 });
   expect(child.process.exitCode, child.text()).toBe(0);
   return JSON.parse(child.lines[0] ?? '');
 }
 
 describe.skipIf(!hasNamespaces)('in a network of their own', { concurrent: true }, () => {
   it('two islands become one cluster once DNS gives all of them', async () => {
-    expect(await tell('islands')).toEqual({ before: [2, 2, 2, 2] });
+    expect(await playScenario('islands')).toEqual({ before: [2, 2, 2, 2] });
   });
 
   it('an SRV name is joined at its port, and the targets of members are not looked up again', async () => {
-    expect(await tell('srv')).toEqual({ targetLookUps: 0, joins: 1, isAtItsPort: true });
+    expect(await playScenario('srv')).toEqual({ targetLookUps: 0, joins: 1, isAtItsPort: true });
   });
 
   it('look-ups that hang delay neither other seeds nor the exit', async () => {
-    expect(await tell('silence')).toEqual({ pending: 8, join: 'ERR_STATE' });
+    expect(await playScenario('silence')).toEqual({ pending: 8, join: 'ERR_STATE' });
   });
 
   it('one live seed behind forty silent ones is enough, for join too', async () => {
-    expect(await tell('deadSeeds')).toEqual({ members: ['joiner', 'live', 'seeded'] });
+    expect(await playScenario('deadSeeds')).toEqual({ members: ['joiner', 'live', 'seeded'] });
   });
 
   it('a node advertises an address of a reserved range, and says when it is gone', async () => {
-    expect(await tell('addressGone')).toEqual({
+    expect(await playScenario('addressGone')).toEqual({
       address: '240.0.9.3',
       present: ['240.0.9.44'],
       text: expect.stringContaining('no longer has the address'),

@@ -20,8 +20,8 @@ function makeProject(): string {
       recursive: true,
       dereference: true,
     });
-  cpSync(new URL('machines-story.mjs', import.meta.url), join(project, 'story.mjs'));
-  cpSync(new URL('machines-scenes.mjs', import.meta.url), join(project, 'scenes.mjs'));
+  cpSync(new URL('machines-program.mjs', import.meta.url), join(project, 'program.mjs'));
+  cpSync(new URL('machines-scenarios.mjs', import.meta.url), join(project, 'scenarios.mjs'));
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(project, 'tsconfig.json'), '{ "extends": "../../tsconfig.base.json" }');
   for (const [index, code] of programs.entries()) writeFileSync(join(project, `${index}.ts`), code);
@@ -46,7 +46,7 @@ it('the programs have no casts', () => {
 it('only the jobs of a lost member move, also after a restore', () => {
   const project = makeProject();
   run(project, join(root, 'node_modules/typescript/bin/tsc'));
-  const seen = JSON.parse(run(project, 'story.mjs', './0.js', './1.js'));
+  const seen = JSON.parse(run(project, 'program.mjs', './0.js', './1.js'));
   let live = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
   let before: string[] = seen.start;
   expect(before.toSorted()).toEqual(live);
@@ -64,7 +64,7 @@ it('only the jobs of a lost member move, also after a restore', () => {
 it('the machines stay right after a deploy, a reap, a damaged snapshot and a worker’s restart', () => {
   const project = makeProject();
   run(project, join(root, 'node_modules/typescript/bin/tsc'), '--noCheck');
-  const { alerts, workers, sent } = JSON.parse(run(project, 'scenes.mjs', './0.js', './1.js'));
+  const { alerts, workers, sent } = JSON.parse(run(project, 'scenarios.mjs', './0.js', './1.js'));
   // The steps are in parentheses, and each bare `b` is an alert.
   expect(alerts).toEqual([
     '(stop a) (restart a) (crash b) b',

@@ -10,7 +10,7 @@ import {
   expectAllAgree,
   expectLogSurvives,
   expectOrdered,
-} from '../../support/example-logs/log-story.ts';
+} from '../../support/example-logs/log-scenario.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 describe('the distributed log', () => {

@@ -53,7 +53,7 @@ const states = {
 type State = keyof typeof states;
 
 /** Each row is a service of two instances: the subject of the row, and one other. */
-const scenes: Record<string, readonly [subject: State, other: State]> = {
+const scenarios: Record<string, readonly [subject: State, other: State]> = {
   'passes its checks': ['passing', 'passing'],
   'has a warning': ['warning', 'passing'],
   'fails a check': ['critical', 'passing'],
@@ -89,7 +89,7 @@ async function play() {
   );
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  const instances = Object.entries(scenes).flatMap(([row, pair]) =>
+  const instances = Object.entries(scenarios).flatMap(([row, pair]) =>
     pair.map((state, index) => {
       const [service, role] = [serviceOf(row), index === 0 ? tag : 'other'];
       return { service, tags: [role], port, state };
@@ -104,7 +104,7 @@ async function play() {
       child: resources.add(new Child({ command: process.execPath, args, ipc: true })),
     };
   });
-  const services = Object.keys(scenes).map(serviceOf);
+  const services = Object.keys(scenarios).map(serviceOf);
   const watched = new Map<string, readonly ServiceInstance[]>();
   const followed = new Map<string, AbortSignal>();
   const partitions = new Map(services.map((name) => [name, registry.partitions(name, layout)]));
@@ -211,12 +211,12 @@ const readers: Record<
   },
 };
 
-it('the table has a row for each scene, and a column for each reader', () => {
-  expect(rows.map(([row]) => row)).toEqual(Object.keys(scenes));
+it('the table has a row for each scenario, and a column for each reader', () => {
+  expect(rows.map(([row]) => row)).toEqual(Object.keys(scenarios));
   expect(columns).toEqual(Object.keys(readers));
 });
 
-it.each(Object.entries(scenes))(
+it.each(Object.entries(scenarios))(
   'the readers treat an instance that %s as the table says',
   async (row, [, other]) => {
     const cells = await Promise.all(

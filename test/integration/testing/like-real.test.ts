@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
-async function seenIn(world: 'real' | 'simulated'): Promise<object> {
-  const args = [join(import.meta.dirname, 'like-real/run.mjs'), world];
+async function seenIn(place: 'real' | 'simulated'): Promise<object> {
+  const args = [join(import.meta.dirname, 'like-real/run.mjs'), place];
   const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 100_000 });
   return JSON.parse(stdout) as object;
 }

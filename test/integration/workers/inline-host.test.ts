@@ -93,7 +93,7 @@ describe('an inline engine', () => {
     });
     expect(a.recorder.named('alive')).toEqual(['a', 'b']);
     await waitFor(() => (b.recorder.members.get('a')?.incarnation ?? 0) > before);
-    expect(b.recorder.story).not.toContain('node-failed');
+    expect(b.recorder.sequence).not.toContain('node-failed');
   });
 
   it('that lost its name reports the loss, and is closed', async () => {
@@ -146,10 +146,10 @@ describe('an inline engine', () => {
   it('delivers facts, user events and queries in their order of arrival', async () => {
     const network = memoryNetwork();
     const recorder = new RuntimeRecorder();
-    const { story } = recorder;
+    const { sequence } = recorder;
     const listener = Object.assign(recorder, {
-      userEvent: ({ name }: ReceivedEvent) => story.push(`event ${name}`),
-      query: ({ name }: ReceivedQuery) => story.push(`query ${name}`),
+      userEvent: ({ name }: ReceivedEvent) => sequence.push(`event ${name}`),
+      query: ({ name }: ReceivedQuery) => sequence.push(`query ${name}`),
     });
     const runtime = await startInline(
       runtimeOptions({ name: 'a', bind: { ip: '10.0.0.1', port: 0 } }),
@@ -161,7 +161,7 @@ describe('an inline engine', () => {
     );
     running.push(runtime);
     await runtime.command({ kind: 'set-tags', tags: new Map([['talk', '']]) });
-    expect(story.slice(3)).toEqual([
+    expect(sequence.slice(3)).toEqual([
       'node-forgotten',
       'event e',
       'node-forgotten',

@@ -56,7 +56,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
 
     it('reports a checkpoint, then its own join, and then that it has started', async () => {
       const { runtime, recorder } = await start({ name: 'a' });
-      expect(recorder.story).toEqual(['checkpoint', 'node-joined', 'member-joined']);
+      expect(recorder.sequence).toEqual(['checkpoint', 'node-joined', 'member-joined']);
       expect(recorder.named('alive')).toEqual(['a']);
       expect(runtime.bound.port).toBeGreaterThan(0);
       expect(runtime.advertised).toEqual(runtime.bound);
@@ -115,7 +115,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       const [a, b] = await pair({ engine: { ...quick, tethers: false } });
       await b.runtime.close();
       await waitFor(() => a.recorder.named('failed').includes('b'));
-      expect(a.recorder.story).toContain('node-suspected');
+      expect(a.recorder.sequence).toContain('node-suspected');
     });
 
     it('reports facts that add up to the same state as a checkpoint', async () => {

@@ -50,7 +50,7 @@ describe('an engine in a worker thread', () => {
 
   it('has reported a checkpoint and its own join when the start resolves', async () => {
     const { runtime, recorder } = await start({ name: 'a' });
-    expect(recorder.story).toEqual(['checkpoint', 'node-joined', 'member-joined']);
+    expect(recorder.sequence).toEqual(['checkpoint', 'node-joined', 'member-joined']);
     expect(recorder.named('alive')).toEqual(['a']);
     expect(runtime.bound.port).toBeGreaterThan(0);
     expect(runtime.advertised).toEqual(runtime.bound);
@@ -141,8 +141,8 @@ describe('an engine in a worker thread', () => {
       ]);
       expect(recorder.supervisions[0]?.reason).not.toBe('');
       expect(runtime.bound).toEqual(bound);
-      expect(recorder.story.lastIndexOf('checkpoint')).toBeGreaterThan(
-        recorder.story.indexOf('lost'),
+      expect(recorder.sequence.lastIndexOf('checkpoint')).toBeGreaterThan(
+        recorder.sequence.indexOf('lost'),
       );
       expect(recorder.named('alive')).toEqual(['a', 'b']);
       expect(recorder.members.get('a')?.incarnation).toBeGreaterThan(before);
@@ -151,7 +151,7 @@ describe('an engine in a worker thread', () => {
       // It works as before, and nobody noticed anything but a newer claim.
       await runtime.command({ kind: 'set-tags', tags: new Map([['role', 'back']]) });
       await waitFor(() => other.recorder.members.get('a')?.tags.get('role') === 'back');
-      const kinds = new Set(other.recorder.story);
+      const kinds = new Set(other.recorder.sequence);
       expect(kinds.has('node-failed') || kinds.has('node-left')).toBe(false);
     });
   }
@@ -217,7 +217,7 @@ describe('an engine in a worker thread', () => {
     blockFor(5_000);
     const stats = await Promise.all([a.runtime.stats(), b.runtime.stats()]);
     expect(stats.map(({ probesFailed }) => probesFailed)).toEqual([0, 0]);
-    const bad = [...a.recorder.story, ...b.recorder.story].filter((kind) =>
+    const bad = [...a.recorder.sequence, ...b.recorder.sequence].filter((kind) =>
       /suspected|failed/.test(kind),
     );
     expect(bad).toEqual([]);

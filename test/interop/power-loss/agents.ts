@@ -14,8 +14,8 @@ import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { cutPower, makeDisks } from './disk.ts';
 import type { Disk } from './disk.ts';
-import { cutUnderLoad, patience, withCrew } from './scene.ts';
-import type { Play, Step } from './scene.ts';
+import { cutUnderLoad, patience, withResources } from './fixture.ts';
+import type { Play, Step } from './fixture.ts';
 
 const changeLog = 'data/registrations.changes';
 const always = () => true;
@@ -155,7 +155,7 @@ class Machine {
 }
 
 /** Rejects if a cut loses a confirmed change, or the cluster does not recover. Resolves to the number of changes. */
-export const playAgents = (play: Play) => withCrew((resources) => playWith(resources, play));
+export const playAgents = (play: Play) => withResources((resources) => playWith(resources, play));
 
 async function playWith(resources: Resources, { fileSystem, cuts, seed }: Play): Promise<number> {
   const dice = new Dice(seed);
@@ -203,7 +203,7 @@ async function playWith(resources: Resources, { fileSystem, cuts, seed }: Play):
     }
     await whole(agents);
     for (const machine of machines) await machine.assertKept();
-    await withCrew((clients) => assertMessagesArrive(clients, agents));
+    await withResources((clients) => assertMessagesArrive(clients, agents));
   }
   return confirmations();
 }

@@ -11,8 +11,8 @@ import { freePort } from '../../support/machine/ports.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { cutPower, makeDisks } from './disk.ts';
 import type { Disk } from './disk.ts';
-import { cutUnderLoad, patience, withCrew } from './scene.ts';
-import type { Play, Step } from './scene.ts';
+import { cutUnderLoad, patience, withResources } from './fixture.ts';
+import type { Play, Step } from './fixture.ts';
 
 const example = fileURLToPath(new URL('../../../examples/partitioned-log.mjs', import.meta.url));
 
@@ -67,7 +67,7 @@ class Server implements AsyncDisposable {
 }
 
 /** Rejects if a cut loses a confirmed record, or one of its copies for good. Resolves to the number of records. */
-export const playLog = (play: Play) => withCrew((resources) => playWith(resources, play));
+export const playLog = (play: Play) => withResources((resources) => playWith(resources, play));
 
 async function playWith(resources: Resources, { fileSystem, cuts, seed }: Play): Promise<number> {
   const dice = new Dice(seed);

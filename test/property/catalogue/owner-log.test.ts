@@ -76,7 +76,7 @@ function stateOf(log: OwnerLog): string {
 
 const key = ({ epoch, version }: CatalogueVersion): string => `${epoch}.${version}`;
 
-class Story {
+class Fixture {
   readonly logs = Array.from({ length: replicas + 1 }, () => new OwnerLog(owner, 1));
   /** Every state that the owner was in, by its place. */
   readonly history = new Map([['1.0', '']]);
@@ -162,15 +162,15 @@ class Story {
 it('a copy of a member’s services shows only states that the member had, and ends at its current one', async () => {
   await fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
-      const story = new Story();
-      for (const taken of steps) story.take(taken);
+      const fixture = new Fixture();
+      for (const taken of steps) fixture.take(taken);
       // In the end each asks the one before it.
       for (let to = 1; to <= replicas; to += 1) {
-        const log = story.logs[to] as OwnerLog;
-        const delta = story.logs[to - 1]?.since(log.head);
-        if (delta !== undefined) story.deliver(delta, to);
-        expect(stateOf(log)).toBe(stateOf(story.owner));
-        expect(log.head).toEqual(story.owner.head);
+        const log = fixture.logs[to] as OwnerLog;
+        const delta = fixture.logs[to - 1]?.since(log.head);
+        if (delta !== undefined) fixture.deliver(delta, to);
+        expect(stateOf(log)).toBe(stateOf(fixture.owner));
+        expect(log.head).toEqual(fixture.owner.head);
       }
     }),
     { numRuns: cases(2_000) },

@@ -8,12 +8,12 @@ import * as fc from 'fast-check';
 import { it } from 'vitest';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { anything, newCluster, openings, restarts, settle, tellWithServices } from './stories.ts';
+import { anything, newCluster, openings, restarts, settle, playWithServices } from './scenarios.ts';
 
-const replicates = (stories: typeof anything, options: SimulationOptions = {}) =>
-  fc.property(stories, (story) => {
-    const cluster = newCluster(story.seed, options);
-    tellWithServices(cluster, story);
+const replicates = (scenarios: typeof anything, options: SimulationOptions = {}) =>
+  fc.property(scenarios, (scenario) => {
+    const cluster = newCluster(scenario.seed, options);
+    playWithServices(cluster, scenario);
     settle(cluster);
   });
 

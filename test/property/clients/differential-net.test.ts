@@ -59,7 +59,7 @@ const openings = {
   early: batches,
 };
 
-const scenes = fc.record({
+const scenarios = fc.record({
   ...openings,
   server: fc.constantFrom('reads', 'reads', 'reads', 'stalls', 'refuses'),
   atConnect: batches,
@@ -69,8 +69,8 @@ const scenes = fc.record({
   ),
 });
 
-type Scene = typeof scenes extends fc.Arbitrary<infer Value> ? Value : never;
-type Opening = Pick<Scene, keyof typeof openings | 'atConnect'>;
+type Scenario = typeof scenarios extends fc.Arbitrary<infer Value> ? Value : never;
+type Opening = Pick<Scenario, keyof typeof openings | 'atConnect'>;
 
 function open({ failsOver }: Opening, port: number, isByName: boolean): Socket {
   if (!isByName) return new Socket().connect(port, ip);
@@ -134,21 +134,22 @@ class Client {
   }
 }
 
-async function observe(scene: Scene, isByName: boolean) {
+async function observe(scenario: Scenario, isByName: boolean) {
   const accepted: { raw: Socket; top: Socket; received: string }[] = [];
   const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };
   await using server = createServer(options, (raw) => {
-    const isTls = scene.layer !== 'none' && scene.server === 'reads';
+    const isTls = scenario.layer !== 'none' && scenario.server === 'reads';
     const top = isTls ? new tls.TLSSocket(raw, { isServer: true, ...certificates.server }) : raw;
     const peer = { raw, top, received: '' };
     accepted.push(peer);
     for (const socket of [raw, top]) socket.on('error', () => undefined);
-    if (scene.server === 'stalls') return;
+    if (scenario.server === 'stalls') return;
     top.on('data', (chunk: Buffer) => (peer.received += chunk.toString('latin1'))).resume();
   });
   await once(server.listen(0, ip), 'listening');
-  const port = scene.server === 'refuses' ? refusingPort : (server.address() as AddressInfo).port;
-  const client = new Client(scene, port, isByName);
+  const port =
+    scenario.server === 'refuses' ? refusingPort : (server.address() as AddressInfo).port;
+  const client = new Client(scenario, port, isByName);
   // On loopback, what is sent in one turn of the event loop can be read in the next.
   const settle = async (): Promise<void> => {
     for (let quiet = 0, before = 0; quiet < 10; quiet += 1) {
@@ -159,14 +160,14 @@ async function observe(scene: Scene, isByName: boolean) {
   };
   try {
     await settle();
-    for (const step of scene.steps) {
+    for (const step of scenario.steps) {
       const peer = accepted.at(-1);
       client.log.push(step);
       if (typeof step !== 'string') client.call(step);
       else if (step === 'sends') peer?.top.write('answer ');
       else if (step === 'half-closes') peer?.top.end();
       else if (step === 'resets') peer?.raw.resetAndDestroy();
-      else if (step === 'floods' && scene.server === 'stalls') client.top.write(huge);
+      else if (step === 'floods' && scenario.server === 'stalls') client.top.write(huge);
       else if (step === 'times out' && !client.top.destroyed) await timeOut(client.top);
       await settle();
     }
@@ -187,9 +188,9 @@ function timeOut(socket: Socket): Promise<void> {
 it('a socket behaves the same by name as by address when the server reads, stalls, refuses, resets or half-closes', async () => {
   const seen = new Set<string>();
   await fc.assert(
-    fc.property(scenes, async (scene) => {
-      const plain = await context.run('caller', observe, scene, false);
-      expect(await context.run('caller', observe, scene, true)).toEqual(plain);
+    fc.property(scenarios, async (scenario) => {
+      const plain = await context.run('caller', observe, scenario, false);
+      expect(await context.run('caller', observe, scenario, true)).toEqual(plain);
       for (const entry of plain.log as string[][]) seen.add(`${entry[0]}`).add(`${entry[1]}`);
     }),
     { numRuns: cases(300) },
@@ -218,13 +219,13 @@ it(
   { tags: 'long' },
   async ({ skip }) => {
     skip(process.platform !== 'linux', 'it needs Linux');
-    const slowScenes = fc.record({
+    const slowScenarios = fc.record({
       ...openings,
       early: fc.array(fc.constantFrom<Call>(...mild, 'write', 'destroy'), { maxLength: 4 }),
       atConnect: fc.constant<Call[]>([]),
     });
     await fc.assert(
-      fc.property(slowScenes, async (opening) => {
+      fc.property(slowScenarios, async (opening) => {
         const both = [observeSlowly(opening, false), observeSlowly(opening, true)];
         const [plain, named] = await Promise.all(both);
         expect(named).toEqual(plain);

@@ -14,14 +14,14 @@ import type { Network } from '../../support/simulation/networks.ts';
 import { codeOf } from './callers.ts';
 import type { Setting } from './callers.ts';
 
-export interface Scene {
+export interface Scenario {
   readonly seed: number;
   readonly network: Network;
   readonly library: Setting['library'];
 }
 
 export async function startFleet(
-  { seed, network, library }: Scene,
+  { seed, network, library }: Scenario,
   settings: { silenceMs?: number; trustIcmp?: boolean } = {},
 ) {
   const seen = { requests: [] as string[], accusations: [] as string[], events: 0 };

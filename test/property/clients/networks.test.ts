@@ -8,9 +8,9 @@ import { cases } from '../../support/runner/cases.ts';
 import { lan, networks } from '../../support/simulation/networks.ts';
 import { libraries } from './callers.ts';
 import { startFleet } from './networked-fleet.ts';
-import type { Scene } from './networked-fleet.ts';
+import type { Scenario } from './networked-fleet.ts';
 
-const scenes: fc.Arbitrary<Scene> = fc.record({
+const scenarios: fc.Arbitrary<Scenario> = fc.record({
   seed: fc.noShrink(fc.nat(0xffff)),
   network: networks,
   library: fc.constantFrom(...libraries),
@@ -18,15 +18,15 @@ const scenes: fc.Arbitrary<Scene> = fc.record({
 
 const farthest = { ...lan, regions: 6, roundTripMs: 300 };
 const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].map(
-  (network): [Scene] => [{ seed: 1, network, library: 'undici' }],
+  (network): [Scenario] => [{ seed: 1, network, library: 'undici' }],
 );
 
-const onAnyNetwork = (holds: (scene: Scene) => Promise<void>): Promise<void> =>
-  fc.assert(fc.property(scenes, holds), { numRuns: examples.length + cases(8), examples });
+const onAnyNetwork = (holds: (scenario: Scenario) => Promise<void>): Promise<void> =>
+  fc.assert(fc.property(scenarios, holds), { numRuns: examples.length + cases(8), examples });
 
 it('on any healthy network, no key moves, no request is sent twice, and no member is suspected', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+  onAnyNetwork(async (scenario) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scenario);
     const keys = Array.from({ length: 60 }, (_, index) => `user-${index}`);
     const owners = keys.map(ownerOf);
     const servers = await cluster.call('caller', async () => {
@@ -45,8 +45,8 @@ it('on any healthy network, no key moves, no request is sent twice, and no membe
   }));
 
 it('on any healthy network, a burst of events reaches every member', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, seen } = await startFleet(scene);
+  onAnyNetwork(async (scenario) => {
+    const { cluster, seen } = await startFleet(scenario);
     const payloads = Array.from({ length: 60 }, (_, index) => Buffer.alloc(100 + index));
     await cluster.call('a', (_, node) =>
       Promise.all(payloads.map((payload) => node.emit('cache', payload, { coalesce: false }))),
@@ -56,12 +56,12 @@ it('on any healthy network, a burst of events reaches every member', () =>
   }));
 
 it('a firewall that briefly rejects connections makes no member suspect, and moves no running request', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+  onAnyNetwork(async (scenario) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scenario);
     const { read } = await cluster.call('caller', () => ({ read: send('GET', 'key', 30_000) }));
     await cluster.run(1_000);
     for (const names of [['caller'], cluster.names]) {
-      cluster.faults.reject(names, 500 + (scene.seed % 2_000));
+      cluster.faults.reject(names, 500 + (scenario.seed % 2_000));
       await cluster.run(14_000);
     }
     expect(seen.accusations).toEqual([]);
@@ -70,8 +70,8 @@ it('a firewall that briefly rejects connections makes no member suspect, and mov
   }));
 
 it('keys stay with their owners after a firewall has briefly rejected connections', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, send, ownerOf } = await startFleet(scene);
+  onAnyNetwork(async (scenario) => {
+    const { cluster, send, ownerOf } = await startFleet(scenario);
     cluster.faults.reject(['caller'], 1_000);
     expect(await cluster.call('caller', () => send('POST', 'key', 0))).toBe('ECONNREFUSED');
     await cluster.run(3_000);
@@ -81,9 +81,9 @@ it('keys stay with their owners after a firewall has briefly rejected connection
   }));
 
 it('when a machine vanishes, a read moves, new writes avoid it, and a running write ends', () =>
-  onAnyNetwork(async (scene) => {
-    const trustIcmp = scene.network.isProxied;
-    const { cluster, seen, send, ownerOf } = await startFleet(scene, { trustIcmp });
+  onAnyNetwork(async (scenario) => {
+    const trustIcmp = scenario.network.isProxied;
+    const { cluster, seen, send, ownerOf } = await startFleet(scenario, { trustIcmp });
     const owner = ownerOf('key');
     const calls = await cluster.call('caller', () => ({
       read: send('GET', 'key', 500),
@@ -91,7 +91,7 @@ it('when a machine vanishes, a read moves, new writes avoid it, and a running wr
     }));
     await cluster.until(() => seen.requests.length === 2);
     cluster.crash(owner, { host: true });
-    const withinMs = 800 + 8 * scene.network.roundTripMs;
+    const withinMs = 800 + 8 * scenario.network.roundTripMs;
     const next = await cluster.until(calls.read, { withinMs, what: 'the moved read' });
     expect(cluster.names).toContain(next);
     expect(await cluster.call('caller', () => send('POST', 'key', 0), { withinMs })).toBe(next);
@@ -99,8 +99,8 @@ it('when a machine vanishes, a read moves, new writes avoid it, and a running wr
   }));
 
 it('when only the node dies, its server finishes the running requests', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene, {
+  onAnyNetwork(async (scenario) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scenario, {
       silenceMs: 250,
       trustIcmp: true,
     });
@@ -109,7 +109,7 @@ it('when only the node dies, its server finishes the running requests', () =>
       send('GET', 'key', 40_000),
       send('POST', 'key', 40_000),
     ]);
-    await cluster.run(1_000 + (scene.seed % 3_000));
+    await cluster.run(1_000 + (scenario.seed % 3_000));
     await cluster.call(owner, (_, node) => node.shutdown());
     expect(await cluster.until(Promise.all(calls))).toEqual([owner, owner]);
     expect(seen.accusations).toContain(`caller: ${owner} failed`);
@@ -174,14 +174,14 @@ it('if no instance can be reached for 10 s, a node:http request waits and then s
 });
 
 it('a graceful stop loses no write, and is not taken for a failure', () =>
-  onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+  onAnyNetwork(async (scenario) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scenario);
     await cluster.call('caller', () => send('POST', 'key', 0));
     await cluster.run(1_000);
     // The write leaves just before the news of the drain arrives.
     const { write } = await cluster.call('caller', () => ({
       write: new Promise((resolve) => {
-        setTimeout(() => resolve(send('POST', 'key', 0)), 0.45 * scene.network.roundTripMs);
+        setTimeout(() => resolve(send('POST', 'key', 0)), 0.45 * scenario.network.roundTripMs);
       }),
     }));
     await cluster.stop(ownerOf('key'));

@@ -23,7 +23,7 @@ beforeEach(() => {
   return () => warn.mockRestore();
 });
 
-const stories = fc.record({
+const scenarios = fc.record({
   options: fc.record(
     {
       strategy: fc.constantFrom(...strategies),
@@ -55,7 +55,7 @@ const stories = fc.record({
 it('with any options, calls avoid failing and rejected instances, stay in their zone, and reach the owners of their keys', async () => {
   await fc.assert(
     fc.property(
-      stories,
+      scenarios,
       async ({ options: drawn, inZone, outside, failing, isKeyed, rejected, seed }) => {
         const where = ({ meta }: ServiceInstance) => meta['canary'] === undefined;
         const options: ClientOptions = { ...drawn, ...(rejected.length > 0 && { where }) };
@@ -64,7 +64,7 @@ it('with any options, calls avoid failing and rejected instances, stay in their 
         const serving = Array.from({ length: count }, (_, at) => ({
           zone: at < inZone ? 'a' : 'b',
         }));
-        const scene = {
+        const scenario = {
           seed,
           seconds: 6,
           perSecond: 100,
@@ -76,7 +76,7 @@ it('with any options, calls avoid failing and rejected instances, stay in their 
           refuses: (instance: number) => (instance < failingCount ? 503 : undefined),
           keyOf: (index: number) => (isKeyed ? `key ${index % 50}` : undefined),
         };
-        const all = await play(scene, options);
+        const all = await play(scenario, options);
         const calls = all.filter(({ at }) => at > 2_000);
         const { strategy = 'load-aware', outlierDetection = false, preferZone } = options;
         const isAware = !isKeyed && ['load-aware', 'rendezvous', 'zone-first'].includes(strategy);
@@ -109,7 +109,7 @@ it('with any options, calls avoid failing and rejected instances, stay in their 
 it('with any options, equal instances get equal shares, also just after a fault of all has ended', async () => {
   const faults = fc.constantFrom('none', 'closed', 'errors', 'slow');
   await fc.assert(
-    fc.property(stories, faults, async ({ options, inZone, outside, seed }, fault) => {
+    fc.property(scenarios, faults, async ({ options, inZone, outside, seed }, fault) => {
       const zones = Array.from({ length: inZone + 1 + outside }, (_, at) =>
         at <= inZone ? 'a' : 'b',
       );

@@ -34,7 +34,7 @@ const calls = fc
   )
   .map((all) => all.map((call, at): Call => ({ ...call, path: `/${at}` })));
 
-function stories(of: readonly Fault[], instances = 3) {
+function scenarios(of: readonly Fault[], instances = 3) {
   return fc.record({
     library: fc.constantFrom(...libraries),
     isTls: seldom,
@@ -46,19 +46,19 @@ function stories(of: readonly Fault[], instances = 3) {
   });
 }
 
-type Story = ReturnType<typeof stories> extends fc.Arbitrary<infer Value> ? Value : never;
+type Scenario = ReturnType<typeof scenarios> extends fc.Arbitrary<infer Value> ? Value : never;
 
-async function strike(fleet: Fleet, caller: Caller, story: Story): Promise<void> {
-  if (story.isWarm) await Promise.all(story.calls.map(() => caller.send(warmUp)));
+async function strike(fleet: Fleet, caller: Caller, scenario: Scenario): Promise<void> {
+  if (scenario.isWarm) await Promise.all(scenario.calls.map(() => caller.send(warmUp)));
   await nextTurn();
-  fleet.suffer(story.faults, story.isCallerBlocked);
+  fleet.suffer(scenario.faults, scenario.isCallerBlocked);
 }
 
 /** Sends the calls, lets the client react to each stage of the faults, and then wakes the paused machines. */
-async function play(fleet: Fleet, caller: Caller, story: Story): Promise<readonly string[]> {
-  await strike(fleet, caller, story);
+async function play(fleet: Fleet, caller: Caller, scenario: Scenario): Promise<readonly string[]> {
+  await strike(fleet, caller, scenario);
   let isOver = false;
-  const outcomes = Promise.all(story.calls.map((call) => caller.send(call)));
+  const outcomes = Promise.all(scenario.calls.map((call) => caller.send(call)));
   void outcomes.then(() => (isOver = true));
   await waitFor(() => isOver || fleet.silentPings >= 4, { everyMs: 1 });
   fleet.declareFailures();
@@ -72,11 +72,11 @@ const options = { strategy: 'round-robin', silenceMs: 5 } as const;
 it('a write never reaches a second instance, though reads do', async () => {
   const seen = { readsResent: 0, writesLost: 0 };
   await fc.assert(
-    fc.property(stories(faults), async (story) => {
-      using fleet = await Fleet.of(3, story.isTls);
-      using caller = byName(story, fleet, options);
-      const outcomes = await play(fleet, caller, story);
-      const copies = story.calls.map(({ method, path }, at) => {
+    fc.property(scenarios(faults), async (scenario) => {
+      using fleet = await Fleet.of(3, scenario.isTls);
+      using caller = byName(scenario, fleet, options);
+      const outcomes = await play(fleet, caller, scenario);
+      const copies = scenario.calls.map(({ method, path }, at) => {
         const count = fleet.arrivals.filter((arrival) => arrival.path === path).length;
         if (reads.includes(method)) seen.readsResent += Number(count > 1);
         else seen.writesLost += Number(count === 1 && outcomes[at] !== 'done');
@@ -94,12 +94,12 @@ it('a write never reaches a second instance, though reads do', async () => {
 it('every copy of a request is the same request, and none is sent in clear text', async () => {
   let bodiesResent = 0;
   await fc.assert(
-    fc.property(stories([...faults, 'restart', 'restart']), async (story) => {
-      using fleet = await Fleet.of(3, story.isTls);
-      const allowed = story.library === 'undici' && { retryNonIdempotent: true };
-      using caller = byName(story, fleet, { ...options, ...allowed });
-      await play(fleet, caller, story);
-      for (const { path, form, parts } of story.calls) {
+    fc.property(scenarios([...faults, 'restart', 'restart']), async (scenario) => {
+      using fleet = await Fleet.of(3, scenario.isTls);
+      const allowed = scenario.library === 'undici' && { retryNonIdempotent: true };
+      using caller = byName(scenario, fleet, { ...options, ...allowed });
+      await play(fleet, caller, scenario);
+      for (const { path, form, parts } of scenario.calls) {
         const copies = fleet.arrivals.filter((one) => one.path === path && one.body !== undefined);
         for (const copy of copies) {
           expect(copy).toEqual(copies[0]);
@@ -123,24 +123,24 @@ it('a signal, a timeout or destroy ends a request in every phase', async () => {
   });
   const forEver = { waitMs: 600_000, connectTimeoutMs: 600_000, attemptsMax: 9 };
   await fc.assert(
-    fc.property(stories(['pause', 'vanish', 'drain', 'kill']), endings, async (drawn, end) => {
-      const story = { ...drawn, isTls: end.isTls };
-      using fleet = await Fleet.of(3, story.isTls);
-      using caller = byName(story, fleet, { ...options, ...forEver });
-      await strike(fleet, caller, story);
+    fc.property(scenarios(['pause', 'vanish', 'drain', 'kill']), endings, async (drawn, end) => {
+      const scenario = { ...drawn, isTls: end.isTls };
+      using fleet = await Fleet.of(3, scenario.isTls);
+      using caller = byName(scenario, fleet, { ...options, ...forEver });
+      await strike(fleet, caller, scenario);
       const aborter = new AbortController();
       const signal = end.how === 'timeout' ? AbortSignal.timeout(5) : aborter.signal;
       const limit =
-        end.how === 'timeout' && story.library === 'node:http' ? { timeoutMs: 5 } : { signal };
+        end.how === 'timeout' && scenario.library === 'node:http' ? { timeoutMs: 5 } : { signal };
       const outcomes: string[] = [];
-      for (const call of story.calls) {
+      for (const call of scenario.calls) {
         void caller.send({ ...call, ...limit }).then((outcome) => outcomes.push(outcome));
       }
       for (let turn = 0; turn < end.afterTurns; turn += 1) await nextTurn();
       if (end.how === 'signal') aborter.abort();
       if (end.how === 'destroy') caller[Symbol.dispose]();
       // No machine ever answers, and no other timer is due, so nothing else can end the requests.
-      await waitFor(() => outcomes.length === story.calls.length, { everyMs: 1 });
+      await waitFor(() => outcomes.length === scenario.calls.length, { everyMs: 1 });
       expect(outcomes).not.toContain('done');
     }),
     { numRuns: cases(40) },
@@ -148,13 +148,13 @@ it('a signal, a timeout or destroy ends a request in every phase', async () => {
 });
 
 it('however many responses are open, the next request is sent', async () => {
-  const others = stories(['none', 'kill', 'drain'], 2);
+  const others = scenarios(['none', 'kill', 'drain'], 2);
   await fc.assert(
     fc.property(others, fc.integer({ min: 65, max: 140 }), async (drawn, streams) => {
-      const story: Story = { ...drawn, isTls: false, faults: ['none', ...drawn.faults] };
+      const scenario: Scenario = { ...drawn, isTls: false, faults: ['none', ...drawn.faults] };
       using fleet = await Fleet.of(3, false);
-      using caller = byName(story, fleet);
-      await strike(fleet, caller, story);
+      using caller = byName(scenario, fleet);
+      await strike(fleet, caller, scenario);
       for (let at = 0; at < streams; at += 1) void caller.send({ ...warmUp, path: '/events' });
       await waitFor(
         () => fleet.arrivals.filter(({ path }) => path === '/events').length >= streams,
@@ -168,21 +168,21 @@ it('however many responses are open, the next request is sent', async () => {
 it('a request by name succeeds, or fails as the same request by address does', async () => {
   const codes = new Set<string>();
   await fc.assert(
-    fc.property(stories(['pause', 'kill', 'restart'], 1), async (drawn) => {
+    fc.property(scenarios(['pause', 'kill', 'restart'], 1), async (drawn) => {
       // With idle connections, the plain client's error depends on whether it has seen them close.
       const isWarm = drawn.isWarm && drawn.faults[0] !== 'kill';
-      const story = { ...drawn, isWarm, calls: drawn.calls.slice(0, 1) };
+      const scenario = { ...drawn, isWarm, calls: drawn.calls.slice(0, 1) };
       const outcomeBy = async (create: (fleet: Fleet) => Caller): Promise<string> => {
-        using fleet = await Fleet.of(1, story.isTls);
+        using fleet = await Fleet.of(1, scenario.isTls);
         using caller = create(fleet);
-        await strike(fleet, caller, story);
-        const outcome = caller.send(story.calls[0] as Call);
+        await strike(fleet, caller, scenario);
+        const outcome = caller.send(scenario.calls[0] as Call);
         await nextTurn();
         fleet.machines[0]?.wake();
         return await outcome;
       };
-      const plain = await outcomeBy((fleet) => byAddress(story, fleet.instances[0]?.port ?? 0));
-      const named = await outcomeBy((fleet) => byName(story, fleet));
+      const plain = await outcomeBy((fleet) => byAddress(scenario, fleet.instances[0]?.port ?? 0));
+      const named = await outcomeBy((fleet) => byName(scenario, fleet));
       expect([plain, 'done']).toContain(named);
       codes.add(named);
     }),
@@ -193,12 +193,12 @@ it('a request by name succeeds, or fails as the same request by address does', a
 
 it('a caller that was blocked while an instance stopped loses no write', async () => {
   await fc.assert(
-    fc.property(stories(['kill', 'drain'], 1), async (drawn) => {
+    fc.property(scenarios(['kill', 'drain'], 1), async (drawn) => {
       const stop: Fault[] = [...drawn.faults, 'none'];
-      const story = { ...drawn, faults: stop, isWarm: true, isCallerBlocked: true };
-      using fleet = await Fleet.of(2, story.isTls);
-      using caller = byName(story, fleet, { strategy: 'round-robin' });
-      expect(new Set(await play(fleet, caller, story))).toEqual(new Set(['done']));
+      const scenario = { ...drawn, faults: stop, isWarm: true, isCallerBlocked: true };
+      using fleet = await Fleet.of(2, scenario.isTls);
+      using caller = byName(scenario, fleet, { strategy: 'round-robin' });
+      expect(new Set(await play(fleet, caller, scenario))).toEqual(new Set(['done']));
     }),
     { numRuns: cases(8) },
   );

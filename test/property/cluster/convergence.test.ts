@@ -4,13 +4,13 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { lay, networks } from '../../support/simulation/networks.ts';
-import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
+import { anything, conflicts, newCluster, settle, playScenario } from './scenarios.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 
-const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
-  fc.property(stories, (story) => {
-    const cluster = newCluster(story.seed, options);
-    tell(cluster, story);
+const converges = (scenarios: typeof anything, options: SimulationOptions = {}) =>
+  fc.property(scenarios, (scenario) => {
+    const cluster = newCluster(scenario.seed, options);
+    playScenario(cluster, scenario);
     settle(cluster);
   });
 
@@ -36,8 +36,8 @@ it('all nodes list the new tags of a node that restarts with them, however soon'
     afterMs: fc.constantFrom(0, 0, 500, 20_000),
     role: fc.constantFrom('web', 'db'),
   });
-  const story = fc.array(restarts, { minLength: 1, maxLength: 4 });
-  const property = fc.property(fc.nat(0xffff), story, (seed, steps) => {
+  const scenario = fc.array(restarts, { minLength: 1, maxLength: 4 });
+  const property = fc.property(fc.nat(0xffff), scenario, (seed, steps) => {
     const { simulation } = newCluster(seed);
     for (const { name, afterMs, role } of steps) {
       simulation.crash(name, { host: true });
@@ -52,13 +52,13 @@ it('all nodes list the new tags of a node that restarts with them, however soon'
 });
 
 it('all nodes agree on the members after any faults, on any network', async () => {
-  const property = fc.property(anything, networks, (story, network) => {
-    const cluster = newCluster(story.seed);
+  const property = fc.property(anything, networks, (scenario, network) => {
+    const cluster = newCluster(scenario.seed);
     const { faults, nodes } = cluster.simulation;
     const names = [...nodes.keys()];
     lay(network, faults, names);
-    faults.reject(names.slice(story.seed % names.length), 1_000);
-    tell(cluster, story);
+    faults.reject(names.slice(scenario.seed % names.length), 1_000);
+    playScenario(cluster, scenario);
     settle(cluster);
   });
   await fc.assert(property, { numRuns: cases(30) });

@@ -91,7 +91,7 @@ it('scaling down without a leave freezes no registry, and removes the instances 
 
 it('a firewall that rejects between two groups makes no live process look ended, also while others end', async () => {
   const size = fc.integer({ min: 2, max: 10 });
-  const scenes = fc.record({
+  const scenarios = fc.record({
     seed: seeds,
     left: size,
     right: size,
@@ -100,15 +100,15 @@ it('a firewall that rejects between two groups makes no live process look ended,
     isScattered: fc.boolean(),
     firewallAtMs: fc.constantFrom(0, 4_000, 6_000, 6_200),
   });
-  const property = fc.property(scenes, (scene) => {
-    const sim = createSimulation({ ...quiet, seed: scene.seed, trace: 'full' });
-    sim.startSettled(scene.left + scene.ended + scene.right + scene.gateways);
+  const property = fc.property(scenarios, (scenario) => {
+    const sim = createSimulation({ ...quiet, seed: scenario.seed, trace: 'full' });
+    sim.startSettled(scenario.left + scenario.ended + scenario.right + scenario.gateways);
     const names = [...sim.nodes.keys()].toSorted();
-    if (scene.isScattered) shuffle(names, seededRandom(scene.seed));
-    const [left, ended, right] = [scene.left, scene.ended, scene.right].map((count) =>
+    if (scenario.isScattered) shuffle(names, seededRandom(scenario.seed));
+    const [left, ended, right] = [scenario.left, scenario.ended, scenario.right].map((count) =>
       names.splice(0, count),
     );
-    sim.at(scene.firewallAtMs, () => {
+    sim.at(scenario.firewallAtMs, () => {
       sim.faults.link(left, right, { isBlocked: true, isRejected: true });
       sim.faults.link(right, left, { isBlocked: true, isRejected: true });
     });
@@ -118,7 +118,7 @@ it('a firewall that rejects between two groups makes no live process look ended,
       .traceLines()
       .flatMap((line) => / node-failed (\S+) .*\(process gone/.exec(line)?.[1] ?? []);
     expect(found.filter((name) => !ended!.includes(name))).toEqual([]);
-    expect(found.length > 0).toBe(scene.ended > 0);
+    expect(found.length > 0).toBe(scenario.ended > 0);
   });
   await fc.assert(property, { numRuns: cases(60), plugins: [fc.unbiased()] });
 });

@@ -12,14 +12,14 @@ import {
   said,
   self,
   selfIp,
-  storiesOf,
+  scenariosOf,
   wordsOf,
 } from '../../support/engine/drawn-messages.ts';
 import type { Said } from '../../support/engine/drawn-messages.ts';
 import type { Harness } from '../../support/engine/harness.ts';
 import { ReferenceSerf } from './reference-serf.ts';
 
-const steps = storiesOf(said, wordsOf);
+const steps = scenariosOf(said, wordsOf);
 
 function refer(reference: ReferenceSerf, each: Said): void {
   switch (each.kind) {

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { sickStories, tellSickStory } from '../../support/simulation/sick-stories.ts';
+import { sickScenarios, playSickScenario } from '../../support/simulation/sick-scenarios.ts';
 
 it.each([
   { profile: 'lan', numRuns: 30 },
@@ -14,8 +14,8 @@ it.each([
   async ({ profile, numRuns }) => {
     let sickFailures = 0;
     await fc.assert(
-      fc.property(sickStories({ min: 4, max: 16 }), (story) => {
-        const outcome = tellSickStory(story, { profile });
+      fc.property(sickScenarios({ min: 4, max: 16 }), (scenario) => {
+        const outcome = playSickScenario(scenario, { profile });
         expect(outcome.falseFailures).toEqual([]);
         sickFailures += outcome.sickFailures;
       }),

@@ -13,7 +13,7 @@ import {
   names,
   packetOf,
   said,
-  storiesOf,
+  scenariosOf,
   wordsOf,
 } from '../../support/engine/drawn-messages.ts';
 import type { Claim, Said } from '../../support/engine/drawn-messages.ts';
@@ -150,7 +150,7 @@ it(
     const taken = new Set<string>();
     const arrow = (from: string, to: string, event: string): string => `${from} > ${to} : ${event}`;
     await fc.assert(
-      fc.property(timeouts, storiesOf(step, format, 'max'), (given, { list }) => {
+      fc.property(timeouts, scenariosOf(step, format, 'max'), (given, { list }) => {
         const twins = new Twins(given, (...change) => taken.add(arrow(...change)));
         for (const each of list) {
           take(twins, each);

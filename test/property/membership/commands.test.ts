@@ -11,10 +11,10 @@ import { Harness, outcomeOf } from '../../support/engine/harness.ts';
 it('a node takes and announces new tags if they fit, and otherwise keeps the old ones', async () => {
   const longest = metaBytesMax - (codec.encodeTags(tagsOf('x'.repeat(300))).length - 300);
   const lengths = fc.array(fc.constantFrom(1, 2, longest, longest + 1), { minLength: 1 });
-  const property = fc.property(lengths, (story) => {
+  const property = fc.property(lengths, (scenario) => {
     const harness = Harness.withPeers().meet('b');
     let tags = tagsOf(undefined);
-    for (const length of story) {
+    for (const length of scenario) {
       harness.advance(2_000);
       harness.clear();
       const [previousTags, wanted] = [tags, tagsOf('x'.repeat(length))];

@@ -28,12 +28,14 @@ const claim = fc.record({
 
 it('a new member is listed only with an address and tags that the alive delegate has accepted', async () => {
   const claims = fc.array(claim, { minLength: 1, maxLength: 4 });
-  const property = fc.property(claims, (story) => {
+  const property = fc.property(claims, (scenario) => {
     const harness = harnessWith('alive', false);
-    for (const each of story) harness.hear('w', aliveWith('x', each));
+    for (const each of scenario) harness.hear('w', aliveWith('x', each));
     expect(harness.member('x')).toBeUndefined();
-    const first = story[0] as (typeof story)[0];
-    const newest = story.reduce((one, next) => (next.incarnation > one.incarnation ? next : one));
+    const first = scenario[0] as (typeof scenario)[0];
+    const newest = scenario.reduce((one, next) =>
+      next.incarnation > one.incarnation ? next : one,
+    );
     const isSame = first.role === newest.role && first.address === newest.address;
     const asked = isSame ? [first] : [first, newest];
     for (const [index, { role, address }] of asked.entries()) {

@@ -36,10 +36,10 @@ const votesOf = (harness: Harness) =>
 
 it('if two processes use one name, a node keeps it only with a majority of the votes, or if nobody votes', async () => {
   const elections = fc.array(fc.array(ballot, { maxLength: 4 }), { minLength: 1, maxLength: 2 });
-  const property = fc.property(elections, (story) => {
+  const property = fc.property(elections, (scenario) => {
     const harness = Harness.withPeers().meet(...crowd(4));
     harness.peers.host('a', 'answers', rival);
-    for (const votes of story) {
+    for (const votes of scenario) {
       harness.clear();
       // Copies of the claim arrive during the check and during the vote.
       for (const afterMs of [0, 100, 100]) {

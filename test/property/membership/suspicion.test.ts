@@ -29,9 +29,9 @@ function refute(harness: Harness): void {
 
 it('a member that refutes each suspicion in time never fails, and is not accused afterwards', async () => {
   await fc.assert(
-    fc.property(rounds, (story) => {
+    fc.property(rounds, (scenario) => {
       const harness = Harness.withPeers().meet('x', ...crowd(4));
-      for (const { accusers, refutedAfterMs, pauseMs } of story) {
+      for (const { accusers, refutedAfterMs, pauseMs } of scenario) {
         suspect(harness, accusers);
         harness.advance(refutedAfterMs);
         expect(harness.status('x')).toBe('suspect');

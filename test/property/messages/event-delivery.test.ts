@@ -8,16 +8,16 @@ import type { Simulation } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
 import { Deliveries } from './deliveries.ts';
-import { story } from './event-story.ts';
-import type { Step, Story } from './event-story.ts';
+import { scenario } from './event-scenario.ts';
+import type { Step, Scenario } from './event-scenario.ts';
 
-interface Scene {
+interface Fixture {
   readonly sim: Simulation;
   readonly deliveries: Deliveries;
 }
 
 /** Founders that have found each other, with everybody listening. */
-function begin(seed: number, nodes: number, eventSlots: number): Scene {
+function begin(seed: number, nodes: number, eventSlots: number): Fixture {
   const sim = createSimulation({ seed, nodes, limits: { eventSlots } });
   const deliveries = new Deliveries(sim, eventSlots);
   for (const id of sim.nodes.keys()) deliveries.follow(id);
@@ -25,16 +25,16 @@ function begin(seed: number, nodes: number, eventSlots: number): Scene {
   return { sim, deliveries };
 }
 
-function isUp({ sim }: Scene, id: string): boolean {
+function isUp({ sim }: Fixture, id: string): boolean {
   return sim.nodes.get(id)?.isUp ?? false;
 }
 
-function play(scene: Scene, step: Step): void {
-  const { sim, deliveries } = scene;
+function play(fixture: Fixture, step: Step): void {
+  const { sim, deliveries } = fixture;
   deliveries.noteClocks();
   switch (step.kind) {
     case 'emit':
-      if (!isUp(scene, step.node)) return undefined;
+      if (!isUp(fixture, step.node)) return undefined;
       for (let count = 0; count < step.count; count += 1) deliveries.send(step.node);
       return undefined;
     case 'run':
@@ -42,15 +42,15 @@ function play(scene: Scene, step: Step): void {
     case 'network':
       return changeNetwork(sim, step);
     case 'cut': {
-      const side = step.side.filter((id) => isUp(scene, id));
+      const side = step.side.filter((id) => isUp(fixture, id));
       if (side.length > 0) sim.faults.isolate(side);
       sim.at(step.forMs, () => sim.faults.heal());
       return undefined;
     }
     case 'join':
-      return isUp(scene, step.via) ? join(scene, step) : undefined;
+      return isUp(fixture, step.via) ? join(fixture, step) : undefined;
     case 'restart':
-      return isUp(scene, step.node) ? restart(scene, step) : undefined;
+      return isUp(fixture, step.node) ? restart(fixture, step) : undefined;
     default:
       return step satisfies never;
   }
@@ -62,8 +62,8 @@ function changeNetwork(sim: Simulation, step: Extract<Step, { kind: 'network' }>
   sim.faults.network({ lossRate, duplicateRate, reorderRate, reorderMs: 2 * delayMs, delay });
 }
 
-function join(scene: Scene, { via, ignoreOld }: Extract<Step, { kind: 'join' }>): void {
-  const { sim, deliveries } = scene;
+function join(fixture: Fixture, { via, ignoreOld }: Extract<Step, { kind: 'join' }>): void {
+  const { sim, deliveries } = fixture;
   const joiners = [...sim.nodes.keys()].filter((each) => each.startsWith('j'));
   const id = `j${joiners.length + 1}`;
   const oldBelow = sim.node(via).stats().eventTime;
@@ -85,8 +85,8 @@ function isSpread(sim: Simulation): boolean {
   return sim.liveNodes.every((node) => node.stats().eventQueue === 0);
 }
 
-function restart(scene: Scene, step: Extract<Step, { kind: 'restart' }>): void {
-  const { sim, deliveries } = scene;
+function restart(fixture: Fixture, step: Extract<Step, { kind: 'restart' }>): void {
+  const { sim, deliveries } = fixture;
   const { node, downMs, memory } = step;
   sim.crash(node);
   sim.run(downMs);
@@ -101,7 +101,7 @@ const pushPullMs = 30_000;
 const periodsMax = 10;
 
 /** Peace: every fault ends, who knows nobody tries again, and some push/pulls pass. */
-function settle({ sim, deliveries }: Scene): void {
+function settle({ sim, deliveries }: Fixture): void {
   sim.faults.clearLinks();
   changeNetwork(sim, {
     kind: 'network',
@@ -139,11 +139,11 @@ function queued(sim: Simulation): string | undefined {
 it('each recent event reaches every process once, with its Lamport time', async () => {
   let events = 0;
   await fc.assert(
-    fc.property(story, ({ seed, nodes, eventSlots, steps }: Story) => {
-      const scene = begin(seed, nodes, eventSlots);
-      for (const step of steps) play(scene, step);
-      settle(scene);
-      const { sim, deliveries } = scene;
+    fc.property(scenario, ({ seed, nodes, eventSlots, steps }: Scenario) => {
+      const fixture = begin(seed, nodes, eventSlots);
+      for (const step of steps) play(fixture, step);
+      settle(fixture);
+      const { sim, deliveries } = fixture;
       const problem = deliveries.missing() ?? deliveries.wrong() ?? queued(sim);
       if (problem !== undefined) sim.fail(problem);
       sim.checkAll();

@@ -1,4 +1,4 @@
-/** Key operations with no order in them, as a story: several at a time, from anywhere, in any network. */
+/** Key operations with no order in them, as a scenario: several at a time, from anywhere, in any network. */
 
 import * as fc from 'fast-check';
 import type { KeyOperation, KeyReport } from '../../../src/core/messaging/keyring.ts';
@@ -76,7 +76,7 @@ const step: fc.Arbitrary<ChaosStep> = fc.oneof(
   { weight: 1, arbitrary: node.map((each) => ({ kind: 'leave' as const, node: each })) },
 );
 
-/** Any story. The size of a response is small at times, so that lists are cut. */
+/** Any scenario. The size of a response is small at times, so that lists are cut. */
 export const chaos: fc.Arbitrary<Chaos> = fc
   .record({
     seed: fc.nat(0xffff),
@@ -94,9 +94,9 @@ const lookEveryMs = 100;
 /** A query is over by then, whatever was lost. */
 const patienceMs = 20_000;
 
-/** Lets a story happen, and holds each report against what the keyrings did until it came. */
-export function live(story: Chaos, outcomes: Outcomes): void {
-  const { seed, responseBytesMax, steps } = story;
+/** Lets a scenario happen, and holds each report against what the keyrings did until it came. */
+export function live(scenario: Chaos, outcomes: Outcomes): void {
+  const { seed, responseBytesMax, steps } = scenario;
   const limits = { queryResponseBytesMax: responseBytesMax };
   const keys = [keyOf(0), keyOf(1)].map(bytesOf);
   const cluster = new KeyCluster({ seed, nodes: ids.length, keys, limits });

@@ -89,7 +89,7 @@ it('a key rotation loses no event and fails no live node, if each step waits for
 it('a key operation never reports success if a member refused or was silent, or a list was truncated', async () => {
   const outcomes = { successes: 0, silent: 0, refused: 0, truncated: 0 };
   await fc.assert(
-    fc.property(chaos, (story) => live(story, outcomes)),
+    fc.property(chaos, (scenario) => live(scenario, outcomes)),
     { numRuns: cases(80) },
   );
   expectOverall(() => expect(Math.min(...Object.values(outcomes))).toBeGreaterThan(10));

@@ -27,12 +27,12 @@ const arrivals = fc.array(
 );
 
 it('a node delivers, acks and forwards a recent query once, and ignores those from before its restart', async () => {
-  const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (story, queryTime) => {
+  const property = fc.property(arrivals, fc.constantFrom(1, 1, 3), (scenario, queryTime) => {
     const startClocks = { memberTime: 1, eventTime: 1, queryTime };
     const harness = Harness.withPeers({ querySlots, startClocks, tags: tagsOf('web') }).meet('b');
     const seen = new Set<string>();
     let [clock, unknown]: [number, number] = [queryTime, 0];
-    for (const { role, ...query } of story) {
+    for (const { role, ...query } of scenario) {
       const { time, id, flags, name } = query;
       harness.clear();
       const at = harness.now;
@@ -73,10 +73,10 @@ const steps = fc.array(
 );
 
 it('a query can be answered once, until its deadline', async () => {
-  const property = fc.property(steps, (story) => {
+  const property = fc.property(steps, (scenario) => {
     const harness = Harness.withPeers();
     const open: { time: number; until: number; hasAddress: boolean }[] = [];
-    for (const step of story) {
+    for (const step of scenario) {
       if ('waitsMs' in step) harness.advance(step.waitsMs);
       if ('lastsMs' in step) {
         const { lastsMs, hasAddress } = step;

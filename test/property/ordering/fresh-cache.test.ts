@@ -81,16 +81,16 @@ it('the manual’s cache keeps a stale key only if its event shares an old Lampo
       fc.nat(),
       fc.boolean(),
       fc.array(steps, { minLength: 2, maxLength: 7 }),
-      async (seed, ignoreOld, story) => {
+      async (seed, ignoreOld, scenario) => {
         const node = { seeds: ['n1', 'n2', 'n3'], ignoreOld, limits: { eventSlots } };
         const cluster = await startCluster({ nodes: 3, seed, join: false, node }, serve);
         await cluster.settle({ quietMs: 1_000 });
-        for (const [number, step] of story.entries()) await play(cluster, step, number);
+        for (const [number, step] of scenario.entries()) await play(cluster, step, number);
         await cluster.settle({ quietMs: 150_000 });
 
         const servers = [...cluster.apps.values()];
         const clock = Math.max(...servers.flatMap(({ times }) => [...times.values()])) + 1;
-        const hasCut = story.some(({ fault }) => fault === 'cut' || fault === 'pause');
+        const hasCut = scenario.some(({ fault }) => fault === 'cut' || fault === 'pause');
         const keys = [...new Set(servers.flatMap(({ times }) => [...times.keys()]))];
         // The sender of an early event knows only its provisional time, which is lower.
         const timeOf = (key: string) =>

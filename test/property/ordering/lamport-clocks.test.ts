@@ -125,9 +125,9 @@ function take(node: Harness, step: Step): readonly [Harness, Partial<Record<Cloc
 
 it('Lamport clocks never fall, and a node’s next message is later than all that it has heard', async () => {
   await fc.assert(
-    fc.property(steps, (story) => {
+    fc.property(steps, (scenario) => {
       let node = inCluster(new Harness());
-      for (const step of story) {
+      for (const step of scenario) {
         const before = timesOf(node);
         const [next, expected] = take(node, step);
         const after = timesOf(next);

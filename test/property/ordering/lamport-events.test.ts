@@ -78,9 +78,9 @@ class Cluster {
 
 it('gossip and push/pull together deliver each recent event exactly once', async () => {
   await fc.assert(
-    fc.property(steps, (story) => {
+    fc.property(steps, (scenario) => {
       const cluster = new Cluster();
-      for (const step of story) {
+      for (const step of scenario) {
         const at = cluster.nodes[step.node] as Harness;
         if (step.kind === 'merges') cluster.merge(step.node, step.other);
         else if (step.kind === 'hears') {

@@ -1,10 +1,10 @@
-/** Applies the steps of a story to a fleet, and ends each fault when its time is over. */
+/** Applies the steps of a scenario to a fleet, and ends each fault when its time is over. */
 
 import { seededRandom, shuffle } from '../../../src/utils/random.ts';
 import type { Random } from '../../../src/utils/random.ts';
 import type { LinkConditions } from '../../../src/testing/index.ts';
 import type { App, Fleet } from './fleet.ts';
-import type { Step } from './stories.ts';
+import type { Step } from './scenarios.ts';
 
 /** A flapping link is down for 10 s and up for 2 s, at most five times. */
 const flap = { downMs: 10_000, periodMs: 12_000, timesMax: 5 } as const;
@@ -39,13 +39,13 @@ export class Faults {
 
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
-    this.#random = seededRandom(fleet.story.seed);
+    this.#random = seededRandom(fleet.scenario.seed);
   }
 
   /** Resolves when all faults have ended, and all servers that return have been started. */
   async play(): Promise<void> {
     let at = this.#fleet.cluster.now;
-    for (const step of this.#fleet.story.steps) {
+    for (const step of this.#fleet.scenario.steps) {
       this.#planned.push({ at, run: () => this.#begin(step) });
       at += step.thenMs;
     }
@@ -195,8 +195,8 @@ export class Faults {
 
   /** The members that have been alive for so long that a server's snapshot must hold them. */
   #written(name: string): ReadonlyMap<string, string> {
-    const { cluster, story } = this.#fleet;
-    if (!story.hasSnapshot) return new Map();
+    const { cluster, scenario } = this.#fleet;
+    if (!scenario.hasSnapshot) return new Map();
     const { node, joinedAt } = cluster.apps.get(name)!;
     const old = [...node.members.values()].filter(
       (member) => member.status === 'alive' && joinedAt.get(member.name)! < cluster.now - 2_000,

@@ -1,4 +1,4 @@
-/** The servers of a story. Each runs a node and a registry, offers one service, and records what it hears. */
+/** The servers of a scenario. Each runs a node and a registry, offers one service, and records what it hears. */
 
 import { createServer } from 'node:http';
 import { pino } from 'pino';
@@ -11,7 +11,7 @@ import { createRegistry } from '../../../src/registry/index.ts';
 import type { Registry } from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/index.ts';
-import type { Story } from './stories.ts';
+import type { Scenario } from './scenarios.ts';
 
 /** One process of a server. */
 export interface App {
@@ -21,7 +21,7 @@ export interface App {
   readonly events: ReadonlySet<string>;
   /** When each member last joined, in virtual ms. */
   readonly joinedAt: ReadonlyMap<string, number>;
-  /** The number of values that the streams of the node and the registry have emitted, in a story with a past. */
+  /** The number of values that the streams of the node and the registry have emitted, in a scenario with a past. */
   emissions(this: void): number;
   /** Calls the service `count` times in a row. Resolves to the names of the servers that answered. */
   call(count: number): Promise<ReadonlySet<string>>;
@@ -35,24 +35,24 @@ export class Fleet {
   readonly stopped = new Map<string, Member>();
   /** The servers that have left, and whose processes keep running. */
   readonly outside = new Set<string>();
-  /** The number of log lines of each server, in a story with a past. */
+  /** The number of log lines of each server, in a scenario with a past. */
   readonly logLines = new Map<string, number>();
-  readonly story: Story;
-  /** The servers of the past, which have no seeds and take no part in the story's faults. */
+  readonly scenario: Scenario;
+  /** The servers of the past, which have no seeds and take no part in the scenario's faults. */
   readonly #guests = new Set<string>();
 
-  private constructor(story: Story) {
-    this.story = story;
+  private constructor(scenario: Scenario) {
+    this.scenario = scenario;
   }
 
-  static async start(story: Story): Promise<Fleet> {
-    const fleet = new Fleet(story);
-    const { nodes, seed, profile, hasSnapshot } = story;
+  static async start(scenario: Scenario): Promise<Fleet> {
+    const fleet = new Fleet(scenario);
+    const { nodes, seed, profile, hasSnapshot } = scenario;
     const everyName = (): readonly string[] =>
       fleet.cluster === undefined
         ? Array.from({ length: nodes }, (_, at) => `n${at + 1}`)
         : fleet.names;
-    const seeds = { none: [], one: ['n1'], all: [everyName] }[story.seeds];
+    const seeds = { none: [], one: ['n1'], all: [everyName] }[scenario.seeds];
     const node = (name: string) => {
       const common = { profile, journalEntriesMax: 1 };
       if (fleet.#guests.has(name)) return common;
@@ -65,11 +65,11 @@ export class Fleet {
         ...common,
         seeds,
         ...(hasSnapshot && { snapshot: 'state' }),
-        ...(story.past && { logger: pino({}, { write }) }),
+        ...(scenario.past && { logger: pino({}, { write }) }),
       };
     };
     fleet.cluster = await startCluster({ nodes, seed, node, join: false }, (started, start) => {
-      const isJoined = story.seeds === 'none' && start.restarts === 0 && started.name !== 'n1';
+      const isJoined = scenario.seeds === 'none' && start.restarts === 0 && started.name !== 'n1';
       // A new server might find nobody, and then has no way to the others.
       if (isJoined && !fleet.#guests.has(started.name))
         started.join([fleet.#oldest()]).catch(() => undefined);
@@ -78,12 +78,12 @@ export class Fleet {
     return fleet;
   }
 
-  /** The names of the story's servers, including those that are down. */
+  /** The names of the scenario's servers, including those that are down. */
   get names(): readonly string[] {
     return this.cluster.names.filter((name) => !this.#guests.has(name));
   }
 
-  /** The running processes of the story's servers, without those that have left. */
+  /** The running processes of the scenario's servers, without those that have left. */
   get apps(): ReadonlyMap<string, App> {
     return new Map(
       [...this.cluster.apps].filter(([name]) => !this.#guests.has(name) && !this.outside.has(name)),
@@ -109,9 +109,9 @@ export class Fleet {
     if (via !== undefined) await cluster.call(name, (_app, node) => node.join([via]));
   }
 
-  /** Whether the story makes calls. The other stories open no sockets, which saves time and memory. */
+  /** Whether the scenario makes calls. The other scenarios open no sockets, which saves time and memory. */
   get hasCalls(): boolean {
-    return this.story.steps.some(({ kind }) => kind === 'call');
+    return this.scenario.steps.some(({ kind }) => kind === 'call');
   }
 
   #oldest(): string {
@@ -130,7 +130,7 @@ export class Fleet {
     const registry = await createRegistry(node);
     await registry.register({ service: 'work', port: 80 });
     let emitted = 0;
-    if (this.story.past !== undefined && !this.#guests.has(node.name)) {
+    if (this.scenario.past !== undefined && !this.#guests.has(node.name)) {
       const instances$ = registry.watch('work', { healthy: false });
       merge(
         node.members$,

@@ -3,7 +3,7 @@
 import { longGoneMs } from '../../../src/model/members/long-gone.ts';
 import { randomInteger, seededRandom } from '../../../src/utils/random.ts';
 import type { App, Fleet } from './fleet.ts';
-import type { Past } from './stories.ts';
+import type { Past } from './scenarios.ts';
 import { ownersAt } from './whole.ts';
 
 /** The catalogue notices the age of a failure within this time. */
@@ -12,7 +12,7 @@ const marginMs = 60_000;
 /** Pods come and go. Then younger servers start, which never hear of them, and time passes. */
 export async function liveThrough(fleet: Fleet, past: Past): Promise<void> {
   const { cluster } = fleet;
-  const random = seededRandom(fleet.story.seed);
+  const random = seededRandom(fleet.scenario.seed);
   const ips: string[] = [];
   for (let at = 0; at < past.departed; at += 1) {
     const name = `pod-${at}`;

@@ -6,19 +6,19 @@ import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { stories } from './stories.ts';
-import type { Story } from './stories.ts';
-import { tellStory } from './tell.ts';
+import { scenarios } from './scenarios.ts';
+import type { Scenario } from './scenarios.ts';
+import { playScenario } from './play.ts';
 
 /** Large clusters and long outages take seconds each. */
-const isQuick = ({ nodes, steps, past }: Story): boolean =>
+const isQuick = ({ nodes, steps, past }: Scenario): boolean =>
   nodes <= 8 && (past?.departed ?? 0) <= 12 && steps.every(({ forMs }) => forMs <= 120_000);
 
-async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
+async function expectRecovery(drawn: fc.Arbitrary<Scenario>, numRuns: number): Promise<void> {
   const seen = { pasts: 0, events: 0, firewalls: 0, slowestMs: 0 };
-  const property = fc.property(drawn, async (story) => {
-    const { events, hadFirewall, tookMs } = await tellStory(story);
-    seen.pasts += Number(story.past !== undefined);
+  const property = fc.property(drawn, async (scenario) => {
+    const { events, hadFirewall, tookMs } = await playScenario(scenario);
+    seen.pasts += Number(scenario.past !== undefined);
     seen.events += events;
     seen.firewalls += Number(hadFirewall);
     seen.slowestMs = Math.max(seen.slowestMs, tookMs);
@@ -28,14 +28,14 @@ async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Prom
 }
 
 it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
-  expectRecovery(stories.filter(isQuick), 100));
+  expectRecovery(scenarios.filter(isQuick), 100));
 
 it.each(['stop', 'kill'] as const)(
   'a fleet in which pods have come and gone behaves like a fresh one (%s)',
   async (ending) => {
     const past = { departed: 4, endings: [ending], young: 6, hasNeighbours: true, isMoved: true };
     const setUp = { seed: 1, nodes: 2, profile: 'lan', seeds: 'one', hasSnapshot: true } as const;
-    const { tookMs } = await tellStory({ ...setUp, past, steps: [], firewall: 'none' });
+    const { tookMs } = await playScenario({ ...setUp, past, steps: [], firewall: 'none' });
     expect(tookMs).toBe(0);
   },
 );
@@ -43,7 +43,7 @@ it.each(['stop', 'kill'] as const)(
 it(
   'a cluster of up to 30 becomes whole again after outages of up to an hour',
   { tags: 'long' },
-  () => expectRecovery(stories, 300),
+  () => expectRecovery(scenarios, 300),
 );
 
 it('members agree on the owners of keys although a firewall hides a refutation from the accuser', async () => {
@@ -55,7 +55,7 @@ it('members agree on the owners of keys although a firewall hides a refutation f
     apartMs: 0,
     thenMs: 0,
   } as const;
-  const { hadFirewall } = await tellStory({
+  const { hadFirewall } = await playScenario({
     seed: 1_182_858_282,
     nodes: 5,
     profile: 'local',
@@ -92,7 +92,7 @@ it.each([
       thenMs: 50,
     } as const;
     const setUp = { seed, nodes, profile: 'local', seeds: 'all', hasSnapshot: false } as const;
-    const { hadFirewall } = await tellStory({
+    const { hadFirewall } = await playScenario({
       ...setUp,
       firewall: 'half-connected',
       steps: [step],

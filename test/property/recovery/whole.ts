@@ -19,7 +19,10 @@ function lists(app: App, { node: other }: App): boolean {
  * Returns a function that splits the running servers into groups, each of which must become one cluster. Call this when
  * the faults end. A server that lists another one at that time must not forget it, unless that one has left before.
  */
-export function groupsOf({ apps: running, story }: Fleet, faults: Faults): () => readonly App[][] {
+export function groupsOf(
+  { apps: running, scenario }: Fleet,
+  faults: Faults,
+): () => readonly App[][] {
   const apps = [...running.values()];
   const knew = new Map(
     apps.map((app) => [
@@ -29,7 +32,7 @@ export function groupsOf({ apps: running, story }: Fleet, faults: Faults): () =>
   );
   const finds = (app: App, other: App): boolean => {
     const { name, address } = other.node;
-    if (story.seeds === 'all' || (story.seeds === 'one' && name === 'n1')) return true;
+    if (scenario.seeds === 'all' || (scenario.seeds === 'one' && name === 'n1')) return true;
     if (lists(app, other) || knew.get(app)!.includes(other)) return true;
     const isRemembered = faults.remembered.get(app.node.name)?.get(name) === address.ip;
     return isRemembered && !app.node.members.has(name);

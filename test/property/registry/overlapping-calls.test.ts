@@ -90,15 +90,15 @@ const anyStep: fc.Arbitrary<Step> = fc.record({
   gapMs: fc.constantFrom(0, 0, 0, 1, 7, 40),
 });
 
-const anyStory = fc.record({
+const anyScenario = fc.record({
   on: fc.constantFrom('gossip', 'backend', 'gossip with a shadow', 'backend with a shadow'),
   first: fc.constantFrom('register', 'serve'),
   steps: fc.array(anyStep, { minLength: 2, maxLength: 14, size: 'max' }),
   closes: fc.constantFrom(false, false, false, true),
 });
-type Story = typeof anyStory extends fc.Arbitrary<infer T> ? T : never;
+type Scenario = typeof anyScenario extends fc.Arbitrary<infer T> ? T : never;
 
-async function open(node: FolkmootNode, on: Story['on']) {
+async function open(node: FolkmootNode, on: Scenario['on']) {
   const store = new FakeServer();
   // Each write takes 5 ms.
   Object.defineProperty(store, 'hang', { get: () => sleep(5) });
@@ -108,17 +108,17 @@ async function open(node: FolkmootNode, on: Story['on']) {
 }
 
 /**
- * Plays a story, and returns the result of each call and the final state. `targets` says on which of its services the
+ * Plays a scenario, and returns the result of each call and the final state. `targets` says on which of its services the
  * program makes each call. The overlapping run fills it, because it can only use what it has got by then.
  */
-async function play(story: Story, targets: number[], overlaps: boolean) {
+async function play(scenario: Scenario, targets: number[], overlaps: boolean) {
   const options = { nodes: ['one'], seed: 1, node: { logger: false } } as const;
-  const cluster = await startCluster(options, (node) => open(node, story.on));
+  const cluster = await startCluster(options, (node) => open(node, scenario.on));
   const plain = (kind: Kind, id = 'a'): Step => ({ kind, id, variant: 0, gapMs: 100 });
   const steps = [
-    ...ids.map((id) => plain(story.first, id)),
-    ...story.steps,
-    ...(story.closes ? [plain('close')] : []),
+    ...ids.map((id) => plain(scenario.first, id)),
+    ...scenario.steps,
+    ...(scenario.closes ? [plain('close')] : []),
   ];
   return cluster.call('one', async ({ registry, shadow, store }) => {
     const helds = steps.map((): Held => ({}));
@@ -172,9 +172,9 @@ function summaryOf({
 
 it('overlapping calls of a registry end as the same calls would one after the other', async () => {
   await fc.assert(
-    fc.property(anyStory, async (story) => {
+    fc.property(anyScenario, async (scenario) => {
       const targets: number[] = [];
-      expect(await play(story, targets, true)).toEqual(await play(story, targets, false));
+      expect(await play(scenario, targets, true)).toEqual(await play(scenario, targets, false));
     }),
     { numRuns: cases(400) },
   );

@@ -29,7 +29,7 @@ function latestOf(burst: readonly Numbered[]): Numbered[] {
 
 it('coalesceEvents emits the latest events of each name in a burst, on time and in order', async () => {
   const endings = fc.constantFrom('goes on', 'completes', 'fails', 'unsubscribes');
-  const property = fc.property(arrivals, endings, (story, ending) => {
+  const property = fc.property(arrivals, endings, (scenario, ending) => {
     const scheduler = new VirtualTimeScheduler();
     const source = new Subject<Numbered>();
     const seen: (Numbered & { readonly at: number })[] = [];
@@ -49,7 +49,7 @@ it('coalesceEvents emits the latest events of each name in a burst, on time and 
       for (const { id } of latestOf(burst)) dueAt.set(id, at);
       burst = [];
     };
-    for (const [id, { afterMs, ...fields }] of story.entries()) {
+    for (const [id, { afterMs, ...fields }] of scenario.entries()) {
       const event = { ...fields, id };
       now += afterMs;
       scheduler.schedule(() => source.next(event), now);

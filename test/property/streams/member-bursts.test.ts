@@ -30,8 +30,8 @@ function netEffect(changes: readonly Change[], kinds: readonly string[], told: s
 
 it('coalesceMembers reports the net effect of a burst, with at most one event of each kind', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 6, maxLength: 6 });
-  const property = fc.property(actions, fc.nat(6), lengths, (story, missed, bursts) => {
-    const changes = changesOf(story);
+  const property = fc.property(actions, fc.nat(6), lengths, (scenario, missed, bursts) => {
+    const changes = changesOf(scenario);
     const [view, scheduler] = [new MemberView(), new VirtualTimeScheduler()];
     for (const { facts } of changes.splice(0, missed)) view.apply(facts);
     let [raw, net]: [MemberEvent[], MemberEvent[]] = [[], []];

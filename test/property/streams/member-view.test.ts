@@ -29,7 +29,7 @@ function eventsOf({ before, after }: Change): object[] {
 }
 
 it('each change of a member is one event on member$ or suspicion$, with its time and cause', async () => {
-  const property = fc.property(actions, (story) => {
+  const property = fc.property(actions, (scenario) => {
     const view = new MemberView();
     const [events, statuses, causes]: [unknown[], unknown[], unknown[]] = [[], [], []];
     const streams = { member: view.member$, suspicion: view.suspicion$ };
@@ -41,7 +41,7 @@ it('each change of a member is one event on member$ or suspicion$, with its time
     }
     view.status$.subscribe((status) => statuses.push(status));
     view.changed$.subscribe((name) => causes.push([name, view.cause().kind]));
-    for (const change of changesOf(story)) {
+    for (const change of changesOf(scenario)) {
       const { name, at, before, after } = change;
       view.apply(change.facts);
       const [from, to] = [before?.status ?? 'none', after?.status ?? 'none'];
@@ -61,7 +61,7 @@ it('each change of a member is one event on member$ or suspicion$, with its time
 });
 
 it('members$ emits once for each batch that changes the list, and all streams complete at the end', async () => {
-  const property = fc.property(actions, fc.boolean(), (story, isByCheckpoint) => {
+  const property = fc.property(actions, fc.boolean(), (scenario, isByCheckpoint) => {
     const [view, source] = [new MemberView(), new MemberView()];
     const lists: (readonly Member[])[] = [];
     let [calls, completed] = [0, 0];
@@ -76,7 +76,7 @@ it('members$ emits once for each batch that changes the list, and all streams co
     ])
       merge<[unknown]>(stream).subscribe({ complete: () => (completed += 1) });
     expect(lists).toEqual([[]]);
-    for (const [index, { facts, before, after, at }] of changesOf(story).entries()) {
+    for (const [index, { facts, before, after, at }] of changesOf(scenario).entries()) {
       const [listsBefore, callsBefore] = [lists.length, calls];
       if (index === 5) stop();
       source.apply(facts);
@@ -96,38 +96,42 @@ it('members$ emits once for each batch that changes the list, and all streams co
 });
 
 it('a subscriber that causes changes in its callback alters neither the events nor their order', async () => {
-  const property = fc.property(actions, fc.constantFrom('member$', 'members$'), (story, stream) => {
-    const batches = changesOf(story).map(({ facts }) => facts);
-    const [plain, view] = [new MemberView(), new MemberView()];
-    const [expected, seen]: [unknown[], unknown[]] = [[], []];
-    plain.member$.subscribe((event) => expected.push(event));
-    for (const facts of batches) plain.apply(facts);
+  const property = fc.property(
+    actions,
+    fc.constantFrom('member$', 'members$'),
+    (scenario, stream) => {
+      const batches = changesOf(scenario).map(({ facts }) => facts);
+      const [plain, view] = [new MemberView(), new MemberView()];
+      const [expected, seen]: [unknown[], unknown[]] = [[], []];
+      plain.member$.subscribe((event) => expected.push(event));
+      for (const facts of batches) plain.apply(facts);
 
-    const applyNext = (): void => view.apply(batches.shift() ?? []);
-    let list: unknown;
-    if (stream === 'member$') view.member$.subscribe(applyNext);
-    view.member$.subscribe((event) => seen.push(event));
-    view.members$.subscribe((members) => {
-      list = members;
-      if (stream === 'members$') applyNext();
-    });
-    do {
-      expect(list).toBe(view.members$.getSnapshot());
-      applyNext();
-    } while (batches.length > 0);
-    expect(seen).toEqual(expected);
-    expect(list).toEqual([...plain.members.values()]);
-  });
+      const applyNext = (): void => view.apply(batches.shift() ?? []);
+      let list: unknown;
+      if (stream === 'member$') view.member$.subscribe(applyNext);
+      view.member$.subscribe((event) => seen.push(event));
+      view.members$.subscribe((members) => {
+        list = members;
+        if (stream === 'members$') applyNext();
+      });
+      do {
+        expect(list).toBe(view.members$.getSnapshot());
+        applyNext();
+      } while (batches.length > 0);
+      expect(seen).toEqual(expected);
+      expect(list).toEqual([...plain.members.values()]);
+    },
+  );
   await fc.assert(property, { numRuns: cases(400) });
 });
 
 it('node.members reads like a Map, and members, events and facts are readable in JSON', async () => {
-  const property = fc.property(actions, (story) => {
+  const property = fc.property(actions, (scenario) => {
     const journal = new Journal();
     const view = new MemberView({ journal });
     const texts: string[] = [];
     view.member$.subscribe((event) => texts.push(JSON.stringify(event)));
-    for (const { facts } of changesOf(story)) view.apply(facts);
+    for (const { facts } of changesOf(scenario)) view.apply(facts);
     texts.push(...journal.entries.map((entry) => JSON.stringify(entry)));
     // Plain JSON has `{}` for a map, and an object with the key "0" for bytes.
     expect(texts.filter((text) => /\{\}|\{"0":/.test(text))).toEqual([]);

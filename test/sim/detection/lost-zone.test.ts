@@ -155,7 +155,7 @@ describe.each([
   { routes: 'the registry', freezeShare: 0.3, isPartitioned: false },
   { routes: 'partitions', freezeShare: 0.3, isPartitioned: true },
   { routes: 'partitions', freezeShare: 0.5, isPartitioned: true },
-])('keyed calls through $routes, at a `freezeShare` of $freezeShare,', (scene) => {
+])('keyed calls through $routes, at a `freezeShare` of $freezeShare,', (scenario) => {
   it.each([
     ['undici', viaUndici],
     ['node:http', viaAgents],
@@ -163,7 +163,7 @@ describe.each([
   ])('do not return to a lost zone (%s)', async (_client, clientOf) => {
     const nodes = ['a1', 'a2', 'a3', 'b1', 'b2', 'b3', 'c1', 'c2', 'c3'];
     const cluster = await startCluster({ nodes, seed: 1 }, async (node) => {
-      const { freezeShare, isPartitioned } = scene;
+      const { freezeShare, isPartitioned } = scenario;
       const registry = await createRegistry(node, { zone: node.name[0]!, freezeShare });
       await registry.serve('web', createServer((_, response) => response.end()).listen(80));
       if (!isPartitioned) return registry;

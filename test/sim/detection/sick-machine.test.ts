@@ -6,7 +6,7 @@ import { Engine } from '../../../src/core/engine.ts';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 
-interface Scene {
+interface Fixture {
   readonly simulation: Simulation;
   readonly sick: readonly string[];
   readonly healthy: readonly string[];
@@ -16,7 +16,7 @@ interface Scene {
   readonly statusesOf: (name: string) => readonly (string | undefined)[];
 }
 
-function scene(nodes: number, sickCount: number, options: SimulationOptions): Scene {
+function openFixture(nodes: number, sickCount: number, options: SimulationOptions): Fixture {
   const simulation = createSimulation({ checks: 'sampled', trace: 'off', ...options });
   simulation.startSettled(nodes);
   simulation.run(3_000);
@@ -35,26 +35,26 @@ function scene(nodes: number, sickCount: number, options: SimulationOptions): Sc
   };
 }
 
-function repair({ simulation }: Scene): void {
+function repair({ simulation }: Fixture): void {
   simulation.faults.clearLinks();
   simulation.run(45_000);
   simulation.assertConverged();
 }
 
 /** Cuts the sick machines off for `downMs`, and then connects them again. */
-function cut({ simulation, sick, healthy }: Scene, downMs: number, isOneWay = false): void {
+function cut({ simulation, sick, healthy }: Fixture, downMs: number, isOneWay = false): void {
   simulation.faults.partition(sick, healthy, { isOneWay });
   simulation.run(downMs);
   simulation.faults.heal();
 }
 
-function untilAlive({ simulation, statusesOf }: Scene, name: string): number {
+function untilAlive({ simulation, statusesOf }: Fixture, name: string): number {
   return simulation.runUntil(() => statusesOf(name).every((status) => status === 'alive'));
 }
 
 describe('a machine that reaches only one other', () => {
-  function halfConnected(seed: number): Scene {
-    const staged = scene(12, 1, { seed });
+  function halfConnected(seed: number): Fixture {
+    const staged = openFixture(12, 1, { seed });
     staged.simulation.faults.partition(staged.sick, staged.healthy.slice(1));
     return staged;
   }
@@ -95,7 +95,7 @@ describe('a machine that reaches only one other', () => {
 
 describe('the end of a partition', () => {
   it.each([1, 2, 3, 4, 5, 6])('gets no member of the larger side failed (seed %i)', (seed) => {
-    const staged = scene(10, 3, { seed });
+    const staged = openFixture(10, 3, { seed });
     cut(staged, seed % 2 === 1 ? 8_000 : 20_000);
     repair(staged);
     expect(staged.failuresOf(staged.healthy)).toBe(0);
@@ -106,7 +106,7 @@ describe('the end of a partition', () => {
     (seed) => {
       /** The members that a Serf agent in the place of a healthy member would have reported as failed. */
       const believed = new Set<string>();
-      const staged = scene(10, 3, {
+      const staged = openFixture(10, 3, {
         seed,
         createEngine: (options, dependencies, now) => {
           const engine = new Engine(options, dependencies, now);
@@ -135,7 +135,7 @@ describe('a machine whose link flaps', () => {
     { how: 'both ways', isOneWay: false },
     { how: 'outwards', isOneWay: true },
   ])('$how fails at most three times, and gets nobody else failed', ({ isOneWay }) => {
-    const staged = scene(12, 1, { seed: 1 });
+    const staged = openFixture(12, 1, { seed: 1 });
     for (let time = 0; time < 12; time += 1) {
       cut(staged, 10_000, isOneWay);
       staged.simulation.run(2_000);
@@ -146,7 +146,7 @@ describe('a machine whose link flaps', () => {
   });
 
   it('returns at once the first time, later each further time, and at once after a calm period', () => {
-    const staged = scene(8, 1, { seed: 2 });
+    const staged = openFixture(8, 1, { seed: 2 });
     const delays = [0, 0, 0, 0, 0, 310_000].map((calmMs) => {
       staged.simulation.run(calmMs);
       cut(staged, 15_000);
@@ -158,7 +158,7 @@ describe('a machine whose link flaps', () => {
   });
 
   it('is welcome at once when its process is restarted', () => {
-    const staged = scene(8, 1, { seed: 3 });
+    const staged = openFixture(8, 1, { seed: 3 });
     for (let time = 0; time < 3; time += 1) {
       cut(staged, 15_000);
       staged.simulation.run(time < 2 ? 10_000 : 3_000);
@@ -172,7 +172,7 @@ describe('a machine whose link flaps', () => {
 
 describe('a forced leave', () => {
   it('ends as left if the process ends a moment after it', () => {
-    const { simulation, statusesOf } = scene(6, 1, { seed: 1 });
+    const { simulation, statusesOf } = openFixture(6, 1, { seed: 1 });
     simulation.forceLeave('n2', 'n1');
     simulation.run(300);
     simulation.crash('n1');
@@ -181,7 +181,7 @@ describe('a forced leave', () => {
   });
 
   it('is refuted within a second if the process keeps running', () => {
-    const { simulation, statusesOf } = scene(6, 1, { seed: 1 });
+    const { simulation, statusesOf } = openFixture(6, 1, { seed: 1 });
     simulation.forceLeave('n2', 'n1');
     simulation.run(1_000);
     expect(new Set(statusesOf('n1'))).toEqual(new Set(['alive']));

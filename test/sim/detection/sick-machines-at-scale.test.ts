@@ -3,7 +3,7 @@
 
 import { expect, it } from 'vitest';
 import { seedOr } from '../../support/runner/seed.ts';
-import { tellSickStory } from '../../support/simulation/sick-stories.ts';
+import { playSickScenario } from '../../support/simulation/sick-scenarios.ts';
 
 const link = { peers: 1, direction: 'both', protocol: 'all', isAlone: false } as const;
 
@@ -17,7 +17,7 @@ it('99 sick machines among 300 never cause a healthy member to be reported as fa
     { kind: 'pause', victims: 0.2, percent: 70 },
   ] as const;
   const phases = [{ faults: [...faults], downMs: 20_000, upMs: 2_000 as const, times: 1 as const }];
-  const outcome = tellSickStory({ seed: seedOr(1), nodes: 300, sick: 99, phases });
+  const outcome = playSickScenario({ seed: seedOr(1), nodes: 300, sick: 99, phases });
   expect(outcome.falseFailures).toEqual([]);
   expect(outcome.sickFailures).toBeGreaterThan(0);
 });

@@ -12,7 +12,7 @@ import type { TestCluster } from '../../../src/testing/index.ts';
 
 type Seeds = readonly (string | (() => Promise<string[]>))[];
 
-interface Scene {
+interface Scenario {
   /** The number of events before `c` starts. The window has 32 times. */
   readonly history: number;
   readonly seeds?: Seeds;
@@ -21,7 +21,7 @@ interface Scene {
 }
 
 /** `a` and `b` are a cluster, and `silent` answers nothing. `boot` starts `c`, and returns when its `start` has ended. */
-async function clusterOf({ history, seeds = [], options: shared, start }: Scene) {
+async function clusterOf({ history, seeds = [], options: shared, start }: Scenario) {
   const seedsOf: Record<string, Seeds> = { b: ['a'], c: seeds };
   const node = (name: string) => ({
     ...shared,
@@ -68,26 +68,26 @@ function payloadsOf(node: FolkmootNode): string[] {
 }
 
 describe.each([9, 100])('after %i events, an event follows them all', (history) => {
-  it.each<[string, Omit<Scene, 'history'>]>([
+  it.each<[string, Omit<Scenario, 'history'>]>([
     ['the seeds are tried', { seeds: ['a', 'b'], start: claim }],
     ['one seed is silent', { seeds: ['silent', 'a'], start: claim }],
     ['a join runs', { start: claimDuringJoin(['a']) }],
     ['a join has a silent address', { start: claimDuringJoin(['silent', 'a']) }],
     ['a join overtakes the seeds', { seeds: ['silent'], start: claimDuringJoin(['a']) }],
-  ])('if it is emitted while %s', async (_, scene) => {
-    const { boot, times } = await clusterOf({ history, ...scene });
+  ])('if it is emitted while %s', async (_, scenario) => {
+    const { boot, times } = await clusterOf({ history, ...scenario });
     expect(await boot(1_000)).toEqual({ time: history + 1 });
     expect(await times()).toEqual(everywhere(history + 1));
   });
 });
 
 describe('an event of a node that is alone', () => {
-  it.each<[string, number, Omit<Scene, 'history'>]>([
+  it.each<[string, number, Omit<Scenario, 'history'>]>([
     ['it has no seeds', 100, { start: claim }],
     ['its seeds are down', 1_600, { seeds: ['silent'], start: claim }],
     ['its join fails', 1_600, { start: claimDuringJoin(['silent']) }],
-  ])("follows the cluster's events if %s", async (_, withinMs, scene) => {
-    const { cluster, boot, times } = await clusterOf({ history: 9, ...scene });
+  ])("follows the cluster's events if %s", async (_, withinMs, scenario) => {
+    const { cluster, boot, times } = await clusterOf({ history: 9, ...scenario });
     expect(await boot(withinMs)).toEqual({ time: 1 });
     await cluster.until(cluster.node('a').join(['c']));
     expect(await times()).toEqual([[10], [10], [1]]);

@@ -15,7 +15,7 @@ const minuteMs = 60_000;
 /** Where a space explains the round trips; measured: 0.005 and 0.03. */
 const space: Accuracy = { average: 0.01, worst: 0.06 };
 
-interface World {
+interface Fixture {
   readonly simulation: Simulation;
   /** By name, the last one made first. */
   readonly engines: ReadonlyMap<string, Engine>;
@@ -23,7 +23,7 @@ interface World {
 }
 
 /** A cluster in which each way takes half of its round trip, give or take up to `jitterMs`. */
-function clusterOn(truth: Truth, seed: number, jitterMs = 0): World {
+function clusterOn(truth: Truth, seed: number, jitterMs = 0): Fixture {
   const engines = new Map<string, Engine>();
   const simulation = createSimulation({
     seed,
@@ -54,14 +54,14 @@ function clusterOn(truth: Truth, seed: number, jitterMs = 0): World {
 const nameOf = (index: number): string => `n${index + 1}`;
 
 /** How far off the estimates of one node are, for all pairs: by what it was told, and when. */
-function accuracyAt({ engines, truth }: World, name: string): Accuracy {
+function accuracyAt({ engines, truth }: Fixture, name: string): Accuracy {
   const view = engines.get(name)?.coordinates ?? new Map();
   return accuracyOf(truth, (i, j) => (rttMs(view, nameOf(i), nameOf(j)) ?? NaN) / 1_000);
 }
 
-function expectClose(world: World, bounds: Accuracy): void {
-  for (const [name, engine] of world.engines) {
-    const { average, worst } = accuracyAt(world, name);
+function expectClose(fixture: Fixture, bounds: Accuracy): void {
+  for (const [name, engine] of fixture.engines) {
+    const { average, worst } = accuracyAt(fixture, name);
     expect(engine.coordinates.size, name).toBe(nodes);
     expect(average, name).toBeLessThanOrEqual(bounds.average);
     expect(worst, name).toBeLessThanOrEqual(bounds.worst);

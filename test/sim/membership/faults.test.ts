@@ -9,9 +9,9 @@ import {
   minuteMs,
   never,
   sees,
-  story,
+  scenarioOf,
   tell,
-} from '../../support/simulation/stories.ts';
+} from '../../support/simulation/scenarios.ts';
 
 describe('a pause', () => {
   const pause = (forMs: number): Operation[] => [
@@ -24,11 +24,11 @@ describe('a pause', () => {
   ];
 
   it('shorter than the suspicion is refuted, and nobody ever fails', () => {
-    expect(story('short pause', [...pause(3_000), never('member-failed')])).toSurvive();
+    expect(scenarioOf('short pause', [...pause(3_000), never('member-failed')])).toSurvive();
   });
 
   it('makes the paused node itself suspect nobody', () => {
-    const reports = tell(story('long pause', pause(20_000)));
+    const reports = tell(scenarioOf('long pause', pause(20_000)));
     for (const { simulation } of reports) {
       expect(simulation.node('n5').eventCount('member-failed')).toBe(0);
     }
@@ -40,7 +40,7 @@ describe('a pause', () => {
       { kind: 'run', forMs: 5_000 } as const,
     ]).flat();
     expect(
-      story('hiccups', [
+      scenarioOf('hiccups', [
         ...boot(8),
         { kind: 'mark' },
         ...again,
@@ -52,7 +52,7 @@ describe('a pause', () => {
 
   it('of half the cluster at once ends with the same members as before', () => {
     expect(
-      story('a stalled hypervisor', [
+      scenarioOf('a stalled hypervisor', [
         ...boot(8),
         ...['n1', 'n2', 'n3', 'n4'].map(
           (node) => ({ kind: 'pause', node, forMs: 15_000 }) as const,
@@ -67,7 +67,7 @@ describe('a pause', () => {
 describe('a cut', () => {
   it('of packets only is bridged by streams: nobody fails', () => {
     expect(
-      story('no UDP between two', [
+      scenarioOf('no UDP between two', [
         ...boot(6),
         { kind: 'mark' },
         { kind: 'cut', from: ['n1'], to: ['n2'], protocol: 'udp' },
@@ -83,7 +83,7 @@ describe('a cut', () => {
     const few = Array.from({ length: 10 }, (_, index) => `n${index + 1}`);
     const others = Array.from({ length: nodes - few.length }, (_, index) => `n${index + 11}`);
     expect(
-      story('a short partition', [
+      scenarioOf('a short partition', [
         ...boot(nodes),
         { kind: 'run', forMs: 30_000 },
         { kind: 'mark' },
@@ -99,7 +99,7 @@ describe('a cut', () => {
 
   it('in one direction between two nodes is bridged by the others: nobody fails', () => {
     expect(
-      story('one way', [
+      scenarioOf('one way', [
         ...boot(6),
         { kind: 'mark' },
         { kind: 'cut', from: ['n1'], to: ['n2'], isOneWay: true },
@@ -112,7 +112,7 @@ describe('a cut', () => {
 
   it('of all that a node sends makes it fail, and healing brings it back', () => {
     expect(
-      story('mute', [
+      scenarioOf('mute', [
         ...boot(6),
         { kind: 'isolate', nodes: ['n4'], isOneWay: true },
         {
@@ -134,7 +134,7 @@ describe('a cut', () => {
 
   it('of all that a node receives makes it accuse everybody, and the cluster recovers after healing', () => {
     expect(
-      story('deaf', [
+      scenarioOf('deaf', [
         ...boot(6),
         { kind: 'cut', from: ['n1', 'n2', 'n3', 'n5', 'n6'], to: ['n4'], isOneWay: true },
         { kind: 'run', forMs: 5 * minuteMs },
@@ -146,7 +146,7 @@ describe('a cut', () => {
 
   it('through the middle, for an hour, heals by itself', () => {
     expect(
-      story('split brain', [
+      scenarioOf('split brain', [
         ...boot(10),
         { kind: 'cut', from: ['n1', 'n2', 'n3', 'n4', 'n5'], to: ['n6', 'n7', 'n8', 'n9', 'n10'] },
         { kind: 'run', forMs: 60 * minuteMs },
@@ -159,7 +159,7 @@ describe('a cut', () => {
 
   it('with changes on both sides loses none of them when it heals', () => {
     expect(
-      story('split brain with news', [
+      scenarioOf('split brain with news', [
         ...boot(8),
         { kind: 'cut', from: ['n1', 'n2', 'n3', 'n4'], to: ['n5', 'n6', 'n7', 'n8'] },
         { kind: 'run', forMs: 5 * minuteMs },
@@ -179,7 +179,7 @@ describe('clocks', () => {
   it('that are hours apart do not matter', () => {
     const hourMs = 60 * minuteMs;
     expect(
-      story('skew', [
+      scenarioOf('skew', [
         { kind: 'start', id: 'a' },
         { kind: 'start', id: 'b', via: ['a'], clockOffsetMs: -9 * hourMs },
         { kind: 'start', id: 'c', via: ['a'], clockOffsetMs: 9 * hourMs },
@@ -194,7 +194,7 @@ describe('clocks', () => {
 
   it('that jump or run wrong make nobody fail', () => {
     expect(
-      story('bad clocks', [
+      scenarioOf('bad clocks', [
         ...boot(6),
         { kind: 'mark' },
         { kind: 'clock-rate', node: 'n2', rate: 1.1 },
@@ -220,7 +220,7 @@ it('shows why a driver must read its sockets before it acts on a timeout', () =>
     ]).flat(),
   ];
   const suspected = (driver: 'draining' | 'naive'): number =>
-    tell(story('hiccups', hiccups), {
+    tell(scenarioOf('hiccups', hiccups), {
       driver,
       network: { delay: { kind: 'uniform', minMs: 50, maxMs: 100 } },
     })

@@ -6,12 +6,15 @@ import { expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';
 import { Fleet, massEvents } from '../../support/simulation/mass-events.ts';
 
-it.each(Object.entries(massEvents))('a fleet of forty survives the story "%s"', (_, story) => {
-  const fleet = new Fleet(40, 1);
-  fleet.start();
-  expect(Math.max(...Object.values(story(fleet)))).toBeLessThan(60_000);
-  expect(fleet.sim.liveNodes).toHaveLength(40);
-});
+it.each(Object.entries(massEvents))(
+  'a fleet of forty survives the scenario "%s"',
+  (_, scenario) => {
+    const fleet = new Fleet(40, 1);
+    fleet.start();
+    expect(Math.max(...Object.values(scenario(fleet)))).toBeLessThan(60_000);
+    expect(fleet.sim.liveNodes).toHaveLength(40);
+  },
+);
 
 it('a change overtakes the services of a fleet that has just started', () => {
   expect(new Fleet(150, 1).start()['a change at all']).toBeLessThanOrEqual(500);

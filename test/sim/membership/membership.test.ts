@@ -9,13 +9,13 @@ import {
   minuteMs,
   never,
   sees,
-  story,
+  scenarioOf,
   tell,
-} from '../../support/simulation/stories.ts';
+} from '../../support/simulation/scenarios.ts';
 
 describe('a cluster', () => {
   it('forms when all nodes start at once through one of them', () => {
-    expect(story('boot', boot(30))).toSurvive();
+    expect(scenarioOf('boot', boot(30))).toSurvive();
   });
 
   it.each([
@@ -31,13 +31,13 @@ describe('a cluster', () => {
   });
 
   it('forms under loss, duplicates and reordering', () => {
-    expect(story('boot in a storm', boot(15))).toSurvive({
+    expect(scenarioOf('boot in a storm', boot(15))).toSurvive({
       network: { lossRate: 0.3, duplicateRate: 0.2, reorderRate: 0.3, reorderMs: 400 },
     });
   });
 
   it('forms encrypted, labelled and compressed', () => {
-    expect(story('boot in secret', boot(8))).toSurvive({
+    expect(scenarioOf('boot in secret', boot(8))).toSurvive({
       keys: [new Uint8Array(32).fill(9)],
       label: 'blue',
       compression: true,
@@ -46,7 +46,7 @@ describe('a cluster', () => {
 
   it('forms when its nodes join through different members', () => {
     expect(
-      story('a chain', [
+      scenarioOf('a chain', [
         { kind: 'start', id: 'a' },
         { kind: 'start', id: 'b', via: ['a'] },
         { kind: 'run', forMs: 500 },
@@ -60,7 +60,7 @@ describe('a cluster', () => {
 
   it('merges with another when one of its nodes joins that cluster', () => {
     expect(
-      story('two clusters', [
+      scenarioOf('two clusters', [
         { kind: 'start', id: 'a1' },
         { kind: 'start', id: 'a2', via: ['a1'] },
         { kind: 'start', id: 'b1' },
@@ -75,7 +75,7 @@ describe('a cluster', () => {
   // Go: TestMemberlist_delegateMeta_Update
   it('spreads changed tags to all members', () => {
     const reports = tell(
-      story('tags', [
+      scenarioOf('tags', [
         ...boot(10),
         { kind: 'set-tags', node: 'n4', tags: { role: 'web', zone: 'b' } },
         converged(10_000),
@@ -92,7 +92,7 @@ describe('a cluster', () => {
 describe('a crash', () => {
   it('is seen by everybody, and a restart undoes it', () => {
     expect(
-      story('crash and restart', [
+      scenarioOf('crash and restart', [
         ...boot(10),
         { kind: 'crash', nodes: ['n3'] },
         sees('n3', 'failed', 30_000),
@@ -104,7 +104,7 @@ describe('a crash', () => {
 
   it('of the machine is seen by everybody, without a refusal', () => {
     expect(
-      story('power cut', [
+      scenarioOf('power cut', [
         ...boot(10),
         { kind: 'crash', nodes: ['n3', 'n7'], host: true },
         sees('n3', 'failed', 60_000),
@@ -116,7 +116,7 @@ describe('a crash', () => {
 
   it('of the worker alone is seen by nobody when it comes back with its memory', () => {
     expect(
-      story('restart with memory', [
+      scenarioOf('restart with memory', [
         ...boot(10),
         { kind: 'mark' },
         // The main thread holds the port meanwhile, so no connection is refused.
@@ -131,7 +131,7 @@ describe('a crash', () => {
 
   it('is undone by a restart without seeds, because the other members reconnect', () => {
     expect(
-      story('restart without a join', [
+      scenarioOf('restart without a join', [
         ...boot(5),
         { kind: 'crash', nodes: ['n2'] },
         sees('n2', 'failed', 30_000),
@@ -143,7 +143,7 @@ describe('a crash', () => {
 
   it('lets the name return at another address once it is forgotten', () => {
     expect(
-      story('new address', [
+      scenarioOf('new address', [
         ...boot(5),
         { kind: 'crash', nodes: ['n2'], host: true },
         sees('n2', 'failed', 30_000),
@@ -158,7 +158,7 @@ describe('a crash', () => {
 describe('a leave', () => {
   it('reaches every member, and none reports it as a failure', () => {
     expect(
-      story('leave', [
+      scenarioOf('leave', [
         ...boot(10),
         { kind: 'leave', node: 'n4' },
         sees('n4', 'left', 15_000),
@@ -171,7 +171,7 @@ describe('a leave', () => {
 
   it('reaches all members despite 30 % packet loss', () => {
     expect(
-      story('leave under loss', [
+      scenarioOf('leave under loss', [
         ...boot(10),
         { kind: 'network', conditions: { lossRate: 0.3 } },
         { kind: 'mark' },
@@ -186,7 +186,7 @@ describe('a leave', () => {
   // Go: TestSerf_joinLeaveJoin
   it('is followed by a return at any address', () => {
     expect(
-      story('leave and return', [
+      scenarioOf('leave and return', [
         ...boot(6),
         { kind: 'leave', node: 'n4' },
         sees('n4', 'left', 15_000),
@@ -199,7 +199,7 @@ describe('a leave', () => {
 
   it('of all other members leaves a cluster of one', () => {
     expect(
-      story('lights out', [
+      scenarioOf('lights out', [
         ...boot(6),
         ...['n2', 'n3', 'n4', 'n5', 'n6'].map((node) => ({ kind: 'leave', node }) as const),
         { kind: 'expect', that: { kind: 'alive', count: 1, at: ['n1'] }, withinMs: 30_000 },
@@ -213,7 +213,7 @@ describe('a force-leave', () => {
   // Go: TestSerfRemoveFailedNode
   it('makes a failed member count as left everywhere', () => {
     expect(
-      story('force-leave', [
+      scenarioOf('force-leave', [
         ...boot(6),
         { kind: 'crash', nodes: ['n4'] },
         sees('n4', 'failed', 30_000),
@@ -226,7 +226,7 @@ describe('a force-leave', () => {
   // Go: TestSerfRemoveFailedNode_prune
   it('with prune makes everybody forget it', () => {
     expect(
-      story('prune', [
+      scenarioOf('prune', [
         ...boot(6),
         { kind: 'crash', nodes: ['n4'] },
         sees('n4', 'failed', 30_000),
@@ -238,7 +238,7 @@ describe('a force-leave', () => {
 
   it('of a live member is refuted by it', () => {
     expect(
-      story('wrongly forced', [
+      scenarioOf('wrongly forced', [
         ...boot(6),
         { kind: 'force-leave', node: 'n1', name: 'n4' },
         { kind: 'run', forMs: 5_000 },
@@ -268,7 +268,7 @@ describe('a name', () => {
   // Go: TestSerf_NameResolution
   it('that exists in two merging clusters is settled by a vote, and the loser shuts down', () => {
     expect(
-      story('name conflict', [
+      scenarioOf('name conflict', [
         ...boot(6),
         { kind: 'start', id: 'other' },
         { kind: 'start', id: 'impostor', name: 'n3', via: ['other'] },

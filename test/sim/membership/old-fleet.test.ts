@@ -1,4 +1,4 @@
-/** Scenes in which departed members once slowed a cluster down, or kept it busy. test/property/recovery draws others. */
+/** Scenarios in which departed members once slowed a cluster down, or kept it busy. test/property/recovery draws others. */
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** Scenes in which a cluster once stayed split, lost a member or lost events. test/property/recovery draws others. */
+/** Scenarios in which a cluster once stayed split, lost a member or lost events. test/property/recovery draws others. */
 
 import { describe, expect, it } from 'vitest';
 
@@ -21,13 +21,13 @@ describe('a first machine without seeds that reboots', () => {
     { profile: 'lan', downMs: 100, withinMs: 5_000 },
     { profile: 'lan', downMs: 3_000, withinMs: 5_000 },
     { profile: 'wan', downMs: 20_000, withinMs: 25_000 },
-  ] as const)('is back within $withinMs ms, after $downMs ms in a $profile', (scene) => {
+  ] as const)('is back within $withinMs ms, after $downMs ms in a $profile', (scenario) => {
     for (const seed of seeds) {
-      const simulation = formed({ seed, nodes: 3, profile: scene.profile });
+      const simulation = formed({ seed, nodes: 3, profile: scenario.profile });
       simulation.crash('n1', { host: true });
-      simulation.run(scene.downMs);
+      simulation.run(scenario.downMs);
       simulation.restart('n1');
-      expect(simulation.runUntilConverged({ withinMs: 600_000 })).toBeLessThan(scene.withinMs);
+      expect(simulation.runUntilConverged({ withinMs: 600_000 })).toBeLessThan(scenario.withinMs);
     }
   });
 });
@@ -178,8 +178,8 @@ it.each([
   { nodes: 20, gossipAtOnce: true },
 ])(
   'each event that was emitted before a stop reaches $nodes nodes, gossipAtOnce: $gossipAtOnce',
-  async (scene) => {
-    const { nodes, ...limits } = scene;
+  async (scenario) => {
+    const { nodes, ...limits } = scenario;
     const cluster = await startCluster({ nodes, node: { limits } }, (node) => {
       const names = new Set<string>();
       node.event$.subscribe(({ name }) => names.add(name));

@@ -17,8 +17,8 @@ import {
   run,
   sameServices,
   sees,
-  story,
-} from '../../support/simulation/stories.ts';
+  scenarioOf,
+} from '../../support/simulation/scenarios.ts';
 
 const registry = true;
 
@@ -32,7 +32,7 @@ const enter = (ids: readonly string[]): Operation[] => ids.map((id) => register(
 describe('scaling down', () => {
   it('from 8 to 1 within a second leaves no ghost (mimir #44)', () => {
     expect(
-      story('mimir #44', [
+      scenarioOf('mimir #44', [
         ...boot(8),
         ...enter(nodes(1, 8)),
         sameServices(5_000),
@@ -50,7 +50,7 @@ describe('scaling down', () => {
   it('of 8 services of one node to 1 leaves that one everywhere (mimir #44)', () => {
     const ids = nodes(1, 8);
     expect(
-      story('mimir #44, at one node', [
+      scenarioOf('mimir #44, at one node', [
         ...boot(5),
         register('n2', Object.fromEntries(ids.map((id) => [id, 'up']))),
         knows('n2', ids, 3_000),
@@ -118,7 +118,7 @@ describe('a state larger than any packet', () => {
 
   it('and a change too large for a packet reach everybody (cortex #4327)', () => {
     expect(
-      story('one large change', [
+      scenarioOf('one large change', [
         ...boot(8),
         register('n4', large('n4')),
         knows('n4', nodes(1, 60), 5_000),
@@ -131,7 +131,7 @@ describe('a state larger than any packet', () => {
 describe('a restart', () => {
   it('with a lower counter is seen at once (moleculer #262)', () => {
     expect(
-      story('moleculer #262', [
+      scenarioOf('moleculer #262', [
         ...boot(5),
         ...Array.from({ length: 40 }, (_, count) => [
           register('n2', { a: `${count}` }),
@@ -150,7 +150,7 @@ describe('a restart', () => {
 
   it('with a clock an hour behind is seen all the same (moleculer #262)', () => {
     expect(
-      story('moleculer #262, and no clock to help', [
+      scenarioOf('moleculer #262, and no clock to help', [
         ...boot(5),
         register('n2', { a: '1', old: '1' }),
         sameServices(3_000),
@@ -167,7 +167,7 @@ describe('a restart', () => {
 
   it('after a leave, with a clock an hour behind, is seen before it would be forgotten', () => {
     expect(
-      story('back before it left', [
+      scenarioOf('back before it left', [
         ...boot(5),
         register('n2', { a: '1', old: '1' }),
         sameServices(3_000),
@@ -184,7 +184,7 @@ describe('a restart', () => {
 
   it('is not undone by a peer that still gossips the previous run (chitchat #132)', () => {
     expect(
-      story('chitchat #132', [
+      scenarioOf('chitchat #132', [
         ...boot(6),
         register('n2', { old: 'yes', a: '1' }),
         sameServices(3_000),
@@ -217,7 +217,7 @@ describe('a restart', () => {
     ];
     const begin = [...boot(6), register('n3', { old: 'yes' }), sameServices(3_000)];
     expect(
-      story('same name, new address, after a leave', [
+      scenarioOf('same name, new address, after a leave', [
         ...begin,
         { kind: 'leave', node: 'n3' },
         sees('n3', 'left', 10_000),
@@ -226,7 +226,7 @@ describe('a restart', () => {
       ]),
     ).toSurvive({ registry });
     expect(
-      story('same name, new address, after a failure', [
+      scenarioOf('same name, new address, after a failure', [
         ...begin,
         { kind: 'crash', nodes: ['n3'], host: true },
         sees('n3', 'failed', minuteMs),
@@ -267,7 +267,7 @@ describe('an engine that is lost twice in a row', () => {
     const services = { a: 'x'.repeat(900) };
     const lost: Operation = { kind: 'crash', nodes: ['n3'] };
     expect(
-      story('lost before its main side heard a word', [
+      scenarioOf('lost before its main side heard a word', [
         ...boot(5),
         register('n3', { b: '1' }),
         sameServices(3_000),
@@ -291,7 +291,7 @@ describe('a forgotten member', () => {
   it('does not come back with a peer that missed it (chitchat #161)', () => {
     const others = ['n1', 'n3', 'n4'];
     expect(
-      story('chitchat #161', [
+      scenarioOf('chitchat #161', [
         ...boot(5),
         register('n2', { ghost: 'yes' }),
         sameServices(3_000),
@@ -317,7 +317,7 @@ describe('a forgotten member', () => {
 describe('a peer that lags behind', () => {
   it('resurrects nothing, though the deletion itself is forgotten (akka.net #8484)', () => {
     expect(
-      story('akka.net #8484', [
+      scenarioOf('akka.net #8484', [
         ...boot(6),
         register('n2', { a: '1', b: '1', c: '1', d: '1' }),
         sameServices(3_000),
@@ -341,7 +341,7 @@ describe('a peer that lags behind', () => {
 
   it('learns that an owner has deregistered all its services (akka.net #8484)', () => {
     expect(
-      story('all gone', [
+      scenarioOf('all gone', [
         ...boot(5),
         register('n2', { a: '1', b: '1' }),
         sameServices(3_000),
@@ -392,7 +392,7 @@ describe('the simultaneous failure of half of the members', () => {
   it('by a crash ends with their new services listed, once they have restarted', () => {
     const half = nodes(7, 12);
     expect(
-      story('half of all', [
+      scenarioOf('half of all', [
         ...boot(12),
         ...enter(nodes(1, 12)),
         sameServices(5_000),

@@ -1,5 +1,5 @@
 /**
- * The same seed tells the same story. The recorded hashes change only with a change of behaviour: then
+ * The same seed gives the same run. The recorded hashes change only with a change of behaviour: then
  * look at what differs, and record the new ones with
  * `npx vitest run --project sim test/sim/simulator/replay.test.ts -u`, with a word in the change log.
  */
@@ -8,7 +8,7 @@
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../../src/testing/index.ts';
 import type { Scenario, SimulationOptions } from '../../../src/testing/index.ts';
-import { converged } from '../../support/simulation/stories.ts';
+import { converged } from '../../support/simulation/scenarios.ts';
 
 const scenario: Scenario = {
   title: 'a bad quarter of an hour',

@@ -13,7 +13,7 @@ import type { ServiceRecord } from '../../../src/model/services/service.ts';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { FakeNode } from '../fakes/fake-node.ts';
 
-export interface Scene {
+export interface Scenario {
   readonly seconds: number;
   /** The requests of all clients together. Default 200. */
   readonly perSecond?: number;
@@ -65,8 +65,11 @@ export function offer(node: FakeNode, index: number, record: Partial<ServiceReco
 }
 
 /** Returns all calls in the order in which they ended. */
-export async function play(scene: Scene, options: ClientOptions = {}): Promise<readonly Call[]> {
-  const { perSecond = 200, queueMax = Infinity, seed = 1 } = scene;
+export async function play(
+  scenario: Scenario,
+  options: ClientOptions = {},
+): Promise<readonly Call[]> {
+  const { perSecond = 200, queueMax = Infinity, seed = 1 } = scenario;
   const [arrivals, costs, chance] = [
     seededRandom(seed),
     seededRandom(seed + 1),
@@ -76,11 +79,11 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   using _seeded = vi.spyOn(Math, 'random').mockImplementation(seededRandom(seed + 3));
   const node = new FakeNode();
   await using registry = await node.open();
-  for (const [index, record] of (scene.instances ?? [{}, {}, {}, {}, {}]).entries()) {
+  for (const [index, record] of (scenario.instances ?? [{}, {}, {}, {}, {}]).entries()) {
     offer(node, index, record);
   }
   let now = 0;
-  const upstreams = Array.from({ length: scene.clients ?? 1 }, () => {
+  const upstreams = Array.from({ length: scenario.clients ?? 1 }, () => {
     const router = new Router(registry, resolveClientOptions(options), () => now, chance);
     return { router, upstream: router.upstreamOf('web.service.folkmoot') as Upstream };
   });
@@ -92,12 +95,12 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   const serve = (instance: number, cost: number, answer: (status: number) => void): void => {
     const lane = lanes.get(instance) ?? { busy: 0, queue: [] };
     lanes.set(instance, lane);
-    const isFull = lane.busy >= (scene.workers?.(instance) ?? Infinity);
+    const isFull = lane.busy >= (scenario.workers?.(instance) ?? Infinity);
     const refusal =
-      isFull && lane.queue.length >= queueMax ? 503 : scene.refuses?.(instance, now, chance);
+      isFull && lane.queue.length >= queueMax ? 503 : scenario.refuses?.(instance, now, chance);
     const work = (): void => {
       lane.busy += 1;
-      after(scene.takes?.(instance, cost, now) ?? cost, () => {
+      after(scenario.takes?.(instance, cost, now) ?? cost, () => {
         lane.busy -= 1;
         lane.queue.shift()?.();
         answer(200);
@@ -108,8 +111,8 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     else work();
   };
   const send = (index: number): void => {
-    if (now >= scene.seconds * 1_000) return;
-    const [at, key] = [now, scene.keyOf?.(index)];
+    if (now >= scenario.seconds * 1_000) return;
+    const [at, key] = [now, scenario.keyOf?.(index)];
     const { router, upstream } = upstreams[Math.floor(arrivals() * upstreams.length)]!;
     const chosen = upstream.first(key);
     if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
@@ -119,37 +122,38 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     const end = (status: number): void => {
       if (isOver) return;
       isOver = true;
-      if (status === 504) measurement?.end(scene.isAborted ? 'unknown' : 'unanswered');
+      if (status === 504) measurement?.end(scenario.isAborted ? 'unknown' : 'unanswered');
       else if (status !== 200) reportStatus(measurement, status);
       measurement?.end('success');
       if (status === 502) router.ejections.add(chosen);
       else router.ejections.delete(chosen);
       calls.push({ at, instance, ms: now - at, status, key });
-      if (scene.isOneAtATime)
+      if (scenario.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
-    const isFlushed = scene.flushes?.(instance) === true;
+    const isFlushed = scenario.flushes?.(instance) === true;
     if (isFlushed) after(1, () => reportStatus(measurement, 200));
     let hasBegun = false;
-    if (scene.headersTimeoutMs !== undefined)
-      after(scene.headersTimeoutMs, () => (hasBegun ? undefined : end(504)));
+    if (scenario.headersTimeoutMs !== undefined)
+      after(scenario.headersTimeoutMs, () => (hasBegun ? undefined : end(504)));
     const answer = (status: number): void => {
       hasBegun = true;
       if (status === 200 && !isOver && !isFlushed) reportStatus(measurement, status);
-      if (status === 200 && scene.streams) after(scene.streams(instance, costs), () => end(status));
+      if (status === 200 && scenario.streams)
+        after(scenario.streams(instance, costs), () => end(status));
       else end(status);
     };
-    if (scene.isClosed?.(instance, now)) end(502);
-    else serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), answer);
-    const { timeoutMs } = scene;
+    if (scenario.isClosed?.(instance, now)) end(502);
+    else serve(instance, scenario.cost?.(costs, index) ?? 10 + 20 * costs(), answer);
+    const { timeoutMs } = scenario;
     if (timeoutMs !== undefined)
       after(typeof timeoutMs === 'number' ? timeoutMs : timeoutMs(costs), () => end(504));
-    const rate = perSecond * (scene.loadAt?.(now) ?? 1);
-    if (!scene.isOneAtATime)
+    const rate = perSecond * (scenario.loadAt?.(now) ?? 1);
+    if (!scenario.isOneAtATime)
       after((-Math.log(1 - arrivals()) * 1_000) / rate, () => send(index + 1));
   };
 
-  for (const [at, happen] of Object.entries(scene.events ?? {}))
+  for (const [at, happen] of Object.entries(scenario.events ?? {}))
     after(Number(at), () => happen(node));
   send(0);
   while (events.size > 0) {
@@ -159,10 +163,10 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   return calls;
 }
 
-/** The median of a figure over 15 seeds, for scenes in which a run of bad luck can decide a single result. */
+/** The median of a figure over 15 seeds, for scenarios in which a run of bad luck can decide a single result. */
 export async function medianOf(figureWith: (seed: number) => Promise<number>): Promise<number> {
   const figures: number[] = [];
-  // A scene also uses the three seeds after its own.
+  // A scenario also uses the three seeds after its own.
   for (let run = 0; run < 15; run += 1) figures.push(await figureWith(1 + 10 * run));
   return figures.toSorted((a, b) => a - b)[7] ?? NaN;
 }

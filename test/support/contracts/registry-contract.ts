@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../processes/child.ts';
 import { LogCluster, moveLogExample } from '../example-logs/log-server.ts';
-import { expectLogSurvives } from '../example-logs/log-story.ts';
+import { expectLogSurvives } from '../example-logs/log-scenario.ts';
 import { expectReplaced, expectServedUntilStopped } from './serving-contract.ts';
 import { waitFor } from '../results/wait-for.ts';
 
@@ -27,7 +27,7 @@ export interface ProcessSetting {
 }
 
 /** Where registries meet. */
-export interface World extends AsyncDisposable {
+export interface RegistryFixture extends AsyncDisposable {
   /** Opens a registry of this name, with all its own, as another process would. */
   open(
     name: string,
@@ -49,13 +49,13 @@ export interface ServerFaults {
 
 export interface Contract {
   readonly title: string;
-  readonly start: () => Promise<World>;
+  readonly start: () => Promise<RegistryFixture>;
   readonly hasServer: boolean;
   /** The length of the id in the widest record. Default 200. */
   readonly wideIdLength?: number;
   /** Whether the tests cannot run here. */
   readonly skip?: boolean;
-  /** Tests of its own, in the same world. */
+  /** Tests of its own, in the same fixture. */
   readonly also?: (registries: () => { readonly a: Registry; readonly b: Registry }) => void;
 }
 
@@ -69,20 +69,20 @@ const deadlineMs = 40_000;
 export function describeRegistry(contract: Contract): void {
   const { title, start, hasServer, wideIdLength = 200, skip = false, also } = contract;
   describe.skipIf(skip)(`a registry on ${title}`, () => {
-    let world: World;
+    let fixture: RegistryFixture;
     let a: Registry;
     let b: Registry;
 
     beforeAll(async () => {
-      world = await start();
-      a = await world.open('a', { zone: 'eu-1' });
-      b = await world.open('b');
+      fixture = await start();
+      a = await fixture.open('a', { zone: 'eu-1' });
+      b = await fixture.open('b');
     });
 
     afterAll(async () => {
       await a?.close();
       await b?.close();
-      await world?.[Symbol.asyncDispose]();
+      await fixture?.[Symbol.asyncDispose]();
     });
 
     it('shows others a service as it was registered, changed and deregistered', async () => {
@@ -150,7 +150,7 @@ export function describeRegistry(contract: Contract): void {
     });
 
     it('serves a server, follows it, and stops in order', async () => {
-      await expectServedUntilStopped('served', { owner: await world.open('serves'), reader: b });
+      await expectServedUntilStopped('served', { owner: await fixture.open('serves'), reader: b });
     });
 
     it('lists a service that replaces one whose removal is under way', async () => {
@@ -277,7 +277,7 @@ export function describeRegistry(contract: Contract): void {
     });
 
     it('deregisters all its services when it is closed', async () => {
-      const c = await world.open('c');
+      const c = await fixture.open('c');
       await c.register({ service: 'closing', port: 1 });
       await resolved(b, 'closing', 1);
       await c.close();
@@ -291,7 +291,7 @@ export function describeRegistry(contract: Contract): void {
 
     describe.runIf(hasServer)('when its server fails', { tags: 'long' }, () => {
       it('keeps the known instances as stale, and catches up without duplicates', async () => {
-        const { server } = world as Required<World>;
+        const { server } = fixture as Required<RegistryFixture>;
         const far = await a.register({ service: 'far', port: 1 });
         const near = await b.register({ service: 'near', port: 1 });
         await resolved(b, 'far', 1);
@@ -318,8 +318,11 @@ export function describeRegistry(contract: Contract): void {
       });
 
       it('carries the log example, changed in one line, while its servers are killed and cut off', async () => {
-        const { server } = world as Required<World>;
-        await using cluster = new LogCluster(3, moveLogExample(await world.processSetting('log')));
+        const { server } = fixture as Required<RegistryFixture>;
+        await using cluster = new LogCluster(
+          3,
+          moveLogExample(await fixture.processSetting('log')),
+        );
         await expectLogSurvives(cluster, {
           records: 40,
           also: async (producer) => {
@@ -333,11 +336,11 @@ export function describeRegistry(contract: Contract): void {
       });
 
       it('is never without an instance while the server restarts, and registers all again', async () => {
-        const { server } = world as Required<World>;
+        const { server } = fixture as Required<RegistryFixture>;
         // What is missing is held for one TTL, and on a busy machine a server takes seconds to serve all again.
         const both = [
-          await world.open('keeps-1', { ttlMs: 10_000 }),
-          await world.open('keeps-2', { ttlMs: 10_000 }),
+          await fixture.open('keeps-1', { ttlMs: 10_000 }),
+          await fixture.open('keeps-2', { ttlMs: 10_000 }),
         ];
         for (const [index, registry] of both.entries()) {
           await registry.register({ service: 'kept', port: index + 1 });
@@ -351,7 +354,7 @@ export function describeRegistry(contract: Contract): void {
         await waitFor(() => [a, b, ...both].every(({ freeze }) => !freeze.isFrozen), {
           deadlineMs,
         });
-        const fresh = await world.open('fresh');
+        const fresh = await fixture.open('fresh');
         await resolved(fresh, 'kept', 2);
         for (const registry of both) {
           await waitFor(() => registry.resolve('kept').every(({ isStale }) => !isStale));
@@ -363,7 +366,7 @@ export function describeRegistry(contract: Contract): void {
     });
 
     async function offer(name: string, service: ServiceInput): Promise<Child> {
-      const setting = { ...(await world.processSetting(name)), service };
+      const setting = { ...(await fixture.processSetting(name)), service };
       const args = [offeringProcess, JSON.stringify(setting)];
       const child = new Child({ command: process.execPath, args });
       await waitFor(

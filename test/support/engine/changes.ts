@@ -41,11 +41,11 @@ export function isPresent(member: Member | undefined): member is Present {
   return member !== undefined && member.status !== 'failed' && member.status !== 'left';
 }
 
-export function changesOf(story: readonly Action[]): Change[] {
+export function changesOf(scenario: readonly Action[]): Change[] {
   const harness = Harness.withPeers({ deadNodeReclaimMs: 1, probeIntervalMs: 1e7 });
   // In a smaller cluster, a suspicion takes no confirmations.
   harness.meet(...crowd(3));
-  return story.map(({ name, does, role, port }, index) => {
+  return scenario.map(({ name, does, role, port }, index) => {
     const listed = (): Member | undefined => harness.status(name) && harness.member(name);
     harness.advance(2);
     harness.clear();

@@ -96,8 +96,8 @@ export const said: fc.Arbitrary<Said> = fc.oneof(
   pushPull,
 );
 
-/** Lists of steps that print as a story. */
-export function storiesOf<T>(
+/** Lists of steps that print as a scenario. */
+export function scenariosOf<T>(
   step: fc.Arbitrary<T>,
   format: (step: T) => string,
   size: fc.SizeForArbitrary = 'small',

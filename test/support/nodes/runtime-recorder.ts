@@ -18,20 +18,20 @@ export class RuntimeRecorder implements RuntimeListener {
     readonly reason: string;
   }[] = [];
   /** What was told, in order: `checkpoint`, or the kind of a fact. */
-  readonly story: string[] = [];
+  readonly sequence: string[] = [];
   members = new Map<string, Member>();
 
   facts(facts: readonly Fact[]): void {
     for (const fact of facts) {
       this.allFacts.push(fact);
-      this.story.push(fact.kind);
+      this.sequence.push(fact.kind);
       evolve(this.members, fact);
     }
   }
 
   checkpoint(checkpoint: Checkpoint): void {
     this.checkpoints.push(checkpoint);
-    this.story.push('checkpoint');
+    this.sequence.push('checkpoint');
     this.members = new Map(checkpoint.members.map((member) => [member.name, member]));
   }
 
@@ -49,7 +49,7 @@ export class RuntimeRecorder implements RuntimeListener {
     readonly reason: string;
   }): void {
     this.supervisions.push(event);
-    this.story.push(event.kind);
+    this.sequence.push(event.kind);
   }
 
   /** Names of the members with that status, sorted. */

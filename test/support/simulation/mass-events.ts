@@ -1,4 +1,4 @@
-/** What happens to many members at once, and what has to hold. Each story throws if it does not. */
+/** What happens to many members at once, and what has to hold. Each scenario throws if it does not. */
 
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation } from '../../../src/testing/index.ts';
@@ -77,8 +77,8 @@ export class Fleet {
     return tookMs + this.sim.runUntilCataloguesConverged({ withinMs: withinMs - tookMs, everyMs });
   }
 
-  /** Runs a story in which none of `ids` may see another of them fail. */
-  sparing(ids: readonly string[], story: () => Times): Times {
+  /** Runs a scenario in which none of `ids` may see another of them fail. */
+  sparing(ids: readonly string[], scenario: () => Times): Times {
     const spared = new Set(ids);
     const failures: string[] = [];
     const stops = ids.map((id) =>
@@ -89,7 +89,7 @@ export class Fleet {
           failures.push(`${name} at ${id}`);
       }),
     );
-    const times = story();
+    const times = scenario();
     for (const stop of stops) stop();
     if (failures.length > 0)
       this.sim.fail(`${failures.length} false failures, first of ${failures[0]}`);
@@ -97,7 +97,7 @@ export class Fleet {
   }
 }
 
-/** Each story takes a fleet that has started, and leaves it whole. */
+/** Each scenario takes a fleet that has started, and leaves it whole. */
 export const massEvents = {
   /** At one moment five processes die, five machines vanish, five members leave and five change a tag. Then all return. */
   churn(fleet: Fleet): Times {

@@ -7,14 +7,14 @@ import { createRegistry } from '../../../src/registry/index.ts';
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 
-interface PricingScene {
+interface PricingScenario {
   readonly callers: number;
   /** The members that neither serve nor call, beside `viewer`. */
   readonly idle?: number;
 }
 
 /** The servers are `good` and `bad`. A test sets the status with which `bad` answers. */
-export async function startPricing({ callers, idle = 0 }: PricingScene) {
+export async function startPricing({ callers, idle = 0 }: PricingScenario) {
   const named = (prefix: string, length: number) =>
     Array.from({ length }, (_, at) => `${prefix}${at + 1}`);
   const nodes = ['viewer', 'good', 'bad', ...named('caller', callers), ...named('idle', idle)];

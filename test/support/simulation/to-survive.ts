@@ -1,10 +1,10 @@
-/** `expect(scenario).toSurvive()`: the story comes out as told, under every seed. */
+/** `expect(scenario).toSurvive()`: all its expectations hold, under every seed. */
 
 import { expect } from 'vitest';
 import { SimulationError, runScenario } from '../../../src/testing/index.ts';
 import type { Scenario, SimulationOptions } from '../../../src/testing/index.ts';
 
-/** The seeds that every story is told under. */
+/** The seeds that every scenario is played under. */
 export const seeds = [1, 2, 3];
 
 interface SimulationMatchers<R> {

@@ -58,14 +58,14 @@ describe('the catalogue', () => {
     { sizes: [10, 101], kept: ['s0'] },
     { sizes: [1, 1, 1, 1], kept: ['s0', 's1', 's2'] },
     { sizes: [90, 90, 90, 5], kept: ['s0', 's1', 's3'] },
-  ])('leaves out the services that pass a limit, and follows the others: $sizes', (story) => {
+  ])('leaves out the services that pass a limit, and follows the others: $sizes', (scenario) => {
     const made = catalogue(limits);
-    expect(made.take(complete(9, story.sizes), 0)).toBe('taken');
-    expect(bodiesOf(made)).toEqual(story.kept);
+    expect(made.take(complete(9, scenario.sizes), 0)).toBe('taken');
+    expect(bodiesOf(made)).toEqual(scenario.kept);
     expect(made.refused).toBe(1);
     const gone = { id: 's0', version: 10, time: 0, body: null };
     expect(made.take({ owner: 'o', epoch, from: 9, to: 10, entries: [gone] }, 0)).toBe('taken');
-    expect(bodiesOf(made)).toEqual(story.kept.slice(1));
+    expect(bodiesOf(made)).toEqual(scenario.kept.slice(1));
     expect(made.refused).toBe(1);
   });
 

@@ -21,15 +21,16 @@ describe('leaving', () => {
   it.each([
     { answering: ['b', 'c'], afterMs: 100 + 40 },
     { answering: ['b'], afterMs: 200 + 40 },
-  ])('delays its dead message for members that are behind: $answering answer', (story) => {
+  ])('delays its dead message for members that are behind: $answering answer', (scenario) => {
     const node = new Harness({ probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
     node.command({ kind: 'leave' });
     node.advance(100);
     for (const { node: name, sequence } of node.sentOf('ping')) {
-      if (story.answering.includes(name)) node.hear(name, { kind: 'ack', sequence, payload: null });
+      if (scenario.answering.includes(name))
+        node.hear(name, { kind: 'ack', sequence, payload: null });
     }
-    node.advance(story.afterMs - 100 - 1);
+    node.advance(scenario.afterMs - 100 - 1);
     expect(node.sentOf('dead')).toEqual([]);
     node.advance(1);
     expect(node.sentOf('dead')[0]).toMatchObject({ node: 'a', from: 'a' });

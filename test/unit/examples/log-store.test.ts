@@ -121,13 +121,13 @@ describe('a store', () => {
     });
     const a = 'a.000000000000';
     const b = 'b.000000000000';
-    const stories = [
+    const scenarios = [
       [copy(b, 0, 7), copy(a, 0, 6), copy(a, 1, 7), copy(b, 1, 8)],
       [copy(a, 0, 6), copy(a, 1, 7), copy(b, 0, 7), copy(b, 1, 8)],
     ];
-    const seen = stories.map((story, index) => {
+    const seen = scenarios.map((scenario, index) => {
       const store = new Store(join(directory, String(index)), 'log-1');
-      for (const one of story) store.take([one]);
+      for (const one of scenario) store.take([one]);
       expect(store.doubles).toBe(1);
       expect(store.records).toBe(3);
       return [...store.all()].flat().sort((x, y) => x.sequence - y.sequence);

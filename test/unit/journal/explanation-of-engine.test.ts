@@ -23,7 +23,7 @@ function reasons({ instances }: RecordedCluster, observer: string, name: string)
   return reasonsFor(journal, name, observer);
 }
 
-function story(made: RecordedCluster, observer: string, name: string): string {
+function explained(made: RecordedCluster, observer: string, name: string): string {
   return reasons(made, observer, name)
     .chain.map(({ text }) => text)
     .join('\n');
@@ -38,12 +38,12 @@ describe('the journal of real engines', () => {
       const told = reasons(made, observer, 'n5');
       expect(told).toMatchObject({ status: 'failed', gaps: [] });
       expect(told.chain.length).toBeGreaterThanOrEqual(3);
-      const text = story(made, observer, 'n5');
+      const text = explained(made, observer, 'n5');
       expect(text).toMatch(/^(?:It joined|n\d learned of it) at 10\.0\.0\.5:7946, heard /);
       expect(text).toMatch(/n\d (?:probed it|suspects it)/);
       expect(text).toMatch(/n\d declared it failed/);
     }
-    expect(['n1', 'n2', 'n3', 'n4'].map((each) => story(made, each, 'n5')).join('\n')).toMatch(
+    expect(['n1', 'n2', 'n3', 'n4'].map((each) => explained(made, each, 'n5')).join('\n')).toMatch(
       /probed it and had no answer within 1 s: n\d.*\(nack\)/,
     );
   });
@@ -55,8 +55,10 @@ describe('the journal of real engines', () => {
     made.simulation.faults.heal();
     made.simulation.runUntil(() => made.simulation.node('n1').statusOf('n5') === 'alive');
     made.simulation.run(3_000);
-    expect(story(made, 'n1', 'n5')).toMatch(/It refuted the suspicion after .* with incarnation 2/);
-    expect(story(made, 'n5', 'n5')).toMatch(
+    expect(explained(made, 'n1', 'n5')).toMatch(
+      /It refuted the suspicion after .* with incarnation 2/,
+    );
+    expect(explained(made, 'n5', 'n5')).toMatch(
       /^n5 was started\.\nn\d claimed that n5 is suspect\. n5 refuted that, with incarnation 2\.$/,
     );
   });
@@ -66,10 +68,10 @@ describe('the journal of real engines', () => {
     made.simulation.leave('n5', { stay: true });
     made.simulation.run(20_000);
     expect(reasons(made, 'n2', 'n5').status).toBe('left');
-    expect(story(made, 'n2', 'n5')).toMatch(
+    expect(explained(made, 'n2', 'n5')).toMatch(
       /It announced that it leaves, or was told to: leave intent at Lamport time \d+, heard from n\d \(10\.0\.0\.\d:7946\)\.\nIt said itself that it is gone, heard by gossip from n\d/,
     );
-    expect(story(made, 'n5', 'n5')).toMatch(
+    expect(explained(made, 'n5', 'n5')).toMatch(
       /The user of n5 had it leave: leave intent at Lamport time \d+\.\nn5 announced to the others that it is gone\./,
     );
   });
@@ -83,13 +85,17 @@ describe('the journal of real engines', () => {
     made.simulation.forceLeave('n1', 'n5', { prune: true });
     made.simulation.run(10_000);
     expect(reasons(made, 'n1', 'n4').status).toBe('left');
-    expect(story(made, 'n1', 'n4')).toContain('The user of n1 declared the failed member as left');
-    expect(story(made, 'n2', 'n4')).toMatch(
+    expect(explained(made, 'n1', 'n4')).toContain(
+      'The user of n1 declared the failed member as left',
+    );
+    expect(explained(made, 'n2', 'n4')).toMatch(
       /Somebody declared the failed member as left \(force-leave\): leave intent at Lamport time \d+, heard from n\d/,
     );
     for (const observer of ['n1', 'n2', 'n3']) {
       expect(reasons(made, observer, 'n5').status).toBe('reaped');
-      expect(story(made, observer, 'n5')).toMatch(/Its record was removed at once.*\(prune\)\.$/);
+      expect(explained(made, observer, 'n5')).toMatch(
+        /Its record was removed at once.*\(prune\)\.$/,
+      );
     }
   });
 
@@ -99,7 +105,7 @@ describe('the journal of real engines', () => {
     made.simulation.crash('n5', { host: true });
     made.simulation.run(60_000);
     expect(reasons(made, 'n1', 'n5').status).toBe('reaped');
-    expect(story(made, 'n1', 'n5')).toMatch(
+    expect(explained(made, 'n1', 'n5')).toMatch(
       /It had been failed for longer than 20 s \(reconnectTimeoutMs, or reconnect_timeout on an agent, unless it had a time of its own\), so n1 reaped its record\.$/,
     );
   });
@@ -111,7 +117,9 @@ describe('the journal of real engines', () => {
     made.simulation.restart('n5', { via: ['n1'] });
     made.simulation.run(10_000);
     expect(reasons(made, 'n2', 'n5').status).toBe('alive');
-    expect(story(made, 'n2', 'n5')).toMatch(/^It came back, \d.* after it had failed, with inc/);
+    expect(explained(made, 'n2', 'n5')).toMatch(
+      /^It came back, \d.* after it had failed, with inc/,
+    );
   });
 
   it('explains a dispute about a name', () => {
@@ -121,7 +129,7 @@ describe('the journal of real engines', () => {
     made.simulation.run(2_000);
     made.simulation.join('bridge', ['n1']);
     made.simulation.run(5_000);
-    expect(story(made, 'n1', 'n5')).toMatch(
+    expect(explained(made, 'n1', 'n5')).toMatch(
       /Another node claimed its name from 10\.9\.9\.9:7946, heard .*, and was not believed: the name is known at 10\.0\.0\.5:7946\./,
     );
   });

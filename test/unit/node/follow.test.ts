@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 /** A registry with members a to h, so that one failure is no reason for a freeze. */
-async function world() {
+async function fixture() {
   const node = new FakeNode();
   const registry = await node.open();
   for (const name of 'abcdefgh') node.setMember(name, 'alive');
@@ -30,7 +30,7 @@ async function world() {
 
 describe('a registry that follows a service', () => {
   it('calls once for each instance of another process, present or new', async () => {
-    const { node, registry, follower, heard } = await world();
+    const { node, registry, follower, heard } = await fixture();
     node.offer('a', 'log', { port: 1 });
     node.offer('c', 'web', { port: 3 });
     await registry.register('log', { port: 9 });
@@ -45,7 +45,7 @@ describe('a registry that follows a service', () => {
   it.each(['failed', 'left', undefined] as const)(
     'aborts when the member fails, leaves or is no longer listed (status: %s)',
     async (status) => {
-      const { node, registry, follower, heard } = await world();
+      const { node, registry, follower, heard } = await fixture();
       node.offer('a', 'log', { port: 1 });
       registry.follow('log', follower);
       await heard();
@@ -55,7 +55,7 @@ describe('a registry that follows a service', () => {
   );
 
   it('keeps following an instance that is suspected, critical or draining, unless only healthy ones are asked for', async () => {
-    const { node, registry, follower, heard } = await world();
+    const { node, registry, follower, heard } = await fixture();
     node.offer('a', 'log', { port: 1 });
     const all = registry.follow('log', follower);
     await heard();
@@ -69,7 +69,7 @@ describe('a registry that follows a service', () => {
   });
 
   it('starts again when the instance moves, and when its member comes back', async () => {
-    const { node, registry, follower, heard } = await world();
+    const { node, registry, follower, heard } = await fixture();
     node.offer('a', 'log', { port: 1 });
     registry.follow('log', follower);
     await heard();
@@ -81,7 +81,7 @@ describe('a registry that follows a service', () => {
   });
 
   it.each(['close', 'signal'])('ends by %s, and follows nobody afterwards', async (way) => {
-    const { node, registry, follower, heard } = await world();
+    const { node, registry, follower, heard } = await fixture();
     const controller = new AbortController();
     node.offer('a', 'log', { port: 1 });
     registry.follow('log', follower, { signal: controller.signal });
@@ -93,7 +93,7 @@ describe('a registry that follows a service', () => {
   });
 
   it('refuses an invalid follower, and unknown options', async () => {
-    const { registry, follower } = await world();
+    const { registry, follower } = await fixture();
     expect(() => registry.follow('log', { join: follower } as never)).toThrow(/join and leave/);
     expect(() => registry.follow('log', follower, { helthy: true } as never)).toThrow(/healthy/);
   });

@@ -133,15 +133,15 @@ describe('a simulated stream', () => {
 
 describe('a paused process', () => {
   const paused = (driver: 'draining' | 'naive', options: SimulationOptions = {}) => {
-    const world = quiet(2, { driver, ...options });
-    world.engines.of('n2').deadline = epochMs + 500;
-    world.sim.faults.jumpClock('n2', 0);
-    world.sim.faults.pause('n2', 1_000);
-    world.act('n1', pingTo(2, 1), pingTo(2, 2));
-    world.sim.run(900);
-    expect(world.engines.of('n2').kinds()).toEqual(['start']);
-    world.sim.run(200);
-    return world;
+    const fixture = quiet(2, { driver, ...options });
+    fixture.engines.of('n2').deadline = epochMs + 500;
+    fixture.sim.faults.jumpClock('n2', 0);
+    fixture.sim.faults.pause('n2', 1_000);
+    fixture.act('n1', pingTo(2, 1), pingTo(2, 2));
+    fixture.sim.run(900);
+    expect(fixture.engines.of('n2').kinds()).toEqual(['start']);
+    fixture.sim.run(200);
+    return fixture;
   };
 
   it('reads all waiting packets before it acts on a deadline, and reports the pause', () => {

@@ -31,15 +31,15 @@ function on(node: string, more: Partial<ServiceInstance> = {}): ServiceInstance 
   };
 }
 
-interface Scene {
+interface Scenario {
   readonly outputs?: (node: string) => Promise<readonly CheckOutput[] | OutputsResponse>;
   readonly failed?: readonly (readonly [string, number])[];
   readonly columns?: number;
   readonly outdated?: string;
 }
 
-async function agentWith(instances: readonly ServiceInstance[], scene: Scene = {}) {
-  const { outputs = async () => [result], columns, outdated = '', failed = [] } = scene;
+async function agentWith(instances: readonly ServiceInstance[], scenario: Scenario = {}) {
+  const { outputs = async () => [result], columns, outdated = '', failed = [] } = scenario;
   const asked: string[] = [];
   // Only the test ends the time for fetching ages, so that a slow machine loses none.
   const deadline = new AbortController();
@@ -116,7 +116,7 @@ passing      a     10.0.0.1:80  1
 });
 
 /** The owner `c` has already left the status that gossip shows, and `d` sends no history. */
-async function incident(scene: Scene = {}, agesMs = [252_000, 600_000, 600_001]) {
+async function incident(scenario: Scenario = {}, agesMs = [252_000, 600_000, 600_001]) {
   vi.setSystemTime(1_000_000);
   onTestFinished(() => void vi.useRealTimers());
   const changes = [agesMs.map((ageMs) => ({ status: 'critical', ageMs }) as const)];
@@ -131,7 +131,7 @@ async function incident(scene: Scene = {}, agesMs = [252_000, 600_000, 600_001])
         outputs: node === 'b' ? [{ ...result, ranAt: 9_000_000 }] : [],
         history: node === 'd' ? undefined : history,
       }),
-      ...scene,
+      ...scenario,
     },
   );
   return cli;

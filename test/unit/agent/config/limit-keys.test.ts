@@ -10,7 +10,7 @@ import type { OptionTable } from '../../../../src/options/option-table.ts';
 import { warnOfOpenPort } from '../../../../src/node/open-port.ts';
 import { limitOptions } from '../../../../src/node/options/limits.ts';
 import { registryLimitOptions } from '../../../../src/registry/options/registry-options.ts';
-import { resolve } from './resolve-stage.ts';
+import { resolve } from './resolve-fixture.ts';
 
 /** Resolves a file that has one key, with the value of a limit as a user writes it. */
 function resolveWith(key: string, limit: string, value: number) {

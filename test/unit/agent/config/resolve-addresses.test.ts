@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { mergeSources } from '../../../../src/agent/config/config-source.ts';
 import { resolveConfig } from '../../../../src/agent/config/resolve-config.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
-import { network, resolve } from './resolve-stage.ts';
+import { network, resolve } from './resolve-fixture.ts';
 
 describe('the address to listen on', () => {
   // Go: TestConfigBindAddrParts

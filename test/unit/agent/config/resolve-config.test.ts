@@ -8,7 +8,7 @@ import { resolveConfig } from '../../../../src/agent/config/resolve-config.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { resolveOptions } from '../../../../src/node/options/options.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
-import { network, resolve } from './resolve-stage.ts';
+import { network, resolve } from './resolve-fixture.ts';
 
 const key = Buffer.alloc(32, 7).toString('base64');
 

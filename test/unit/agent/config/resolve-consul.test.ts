@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { AgentConfig } from '../../../../src/agent/config/agent-config.ts';
-import { resolve } from './resolve-stage.ts';
+import { resolve } from './resolve-fixture.ts';
 
 it('the keys for Consul’s pool make the agent a client of that datacenter, on port 8301', async () => {
   const { node } = await resolve({ consulDatacenter: 'dc1', tags: new Map([['zone', 'a']]) });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { resolve } from './resolve-stage.ts';
+import { resolve } from './resolve-fixture.ts';
 
 describe('joins in the background', () => {
   it.each([0, -1])('go on for ever if they may fail %i times, as in Serf', async (times) => {

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { AgentConfig } from '../../../../src/agent/config/agent-config.ts';
-import { resolve } from './resolve-stage.ts';
+import { resolve } from './resolve-fixture.ts';
 
 describe('the registry', () => {
   it('is opened if it is enabled, or has configured content', async () => {

@@ -11,7 +11,7 @@ import type { SeedStats } from '../../../../src/node/api.ts';
 import type { SeedStage } from '../../../../src/node/internals.ts';
 import { resolveOptions } from '../../../../src/node/options/options.ts';
 
-interface Story {
+interface Scenario {
   /** The retry intervals that begin before another member is known. */
   readonly failures: number;
   readonly retriesMax: number;
@@ -27,7 +27,12 @@ const down = {
   remedy: 'Start it.',
 } as const;
 
-function story({ failures, retriesMax, isListed = false, source = { failures: [down] } }: Story) {
+function fixture({
+  failures,
+  retriesMax,
+  isListed = false,
+  source = { failures: [down] },
+}: Scenario) {
   const lines: string[] = [];
   const waits: number[] = [];
   const note = (_: object, text: string): void => {
@@ -58,7 +63,7 @@ function story({ failures, retriesMax, isListed = false, source = { failures: [d
 
 describe('a join that is tried until it works', () => {
   it('logs failures once in each interval, and a success at once', async () => {
-    const { setting, lines, waits } = story({ failures: 2, retriesMax: 0 });
+    const { setting, lines, waits } = fixture({ failures: 2, retriesMax: 0 });
     expect(await joinUntilItWorks(setting)).toBe(true);
     expect(waits).toEqual([30_000, 30_000]);
     expect(lines).toEqual([
@@ -71,7 +76,7 @@ describe('a join that is tried until it works', () => {
 
   it('keeps nothing of its attempts while it stays alone', async () => {
     const attempts = 5_000;
-    const { setting } = story({ failures: Infinity, retriesMax: attempts });
+    const { setting } = fixture({ failures: Infinity, retriesMax: attempts });
     const before = queryObjects(Promise, { format: 'count' });
     await joinUntilItWorks(setting);
     expect(queryObjects(Promise, { format: 'count' }) - before).toBeLessThan(attempts / 10);
@@ -80,14 +85,14 @@ describe('a join that is tried until it works', () => {
   });
 
   it('says nothing of failures if a seed answers at once', async () => {
-    const { setting, lines } = story({ failures: 0, retriesMax: 0 });
+    const { setting, lines } = fixture({ failures: 0, retriesMax: 0 });
     expect(await joinUntilItWorks(setting)).toBe(true);
     expect(lines.at(1)).toBe('Join completed. Synced with 1 initial agents');
   });
 
   it('names the source that has failed', async () => {
     const source = { source: 'exec=aws', error: 'the command ended with exit code 1' };
-    const { setting, lines } = story({ failures: 1, retriesMax: 0, source });
+    const { setting, lines } = fixture({ failures: 1, retriesMax: 0, source });
     await joinUntilItWorks(setting);
     expect(lines).toContain(
       'Join failed: exec=aws: the command ended with exit code 1, retrying in 30s',
@@ -95,14 +100,14 @@ describe('a join that is tried until it works', () => {
   });
 
   it('is given up after one failure more than was allowed, as in Serf', async () => {
-    const { setting, lines, waits } = story({ failures: 9, retriesMax: 1 });
+    const { setting, lines, waits } = fixture({ failures: 9, retriesMax: 1 });
     expect(await joinUntilItWorks(setting)).toBe(false);
     expect(waits).toHaveLength(1);
     expect(lines.at(-1)).toBe('maximum retry join attempts made, exiting');
   });
 
   it('does not end the first agent of a cluster, which is on the list itself', async () => {
-    const { setting, lines, waits } = story({
+    const { setting, lines, waits } = fixture({
       failures: 9,
       retriesMax: 2,
       isListed: true,
@@ -117,7 +122,7 @@ describe('a join that is tried until it works', () => {
   });
 
   it('ends when the agent does', async () => {
-    const { setting } = story({ failures: 9, retriesMax: 0 });
+    const { setting } = fixture({ failures: 9, retriesMax: 0 });
     const pause = (): Promise<void> => Promise.reject(new Error('stopped'));
     await expect(joinUntilItWorks({ ...setting, pause })).rejects.toThrow('stopped');
   });

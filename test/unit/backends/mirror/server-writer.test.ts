@@ -6,11 +6,11 @@ import type { ServiceInput } from '../../../../src/registry/api.ts';
 
 /** A target whose registries only count their services. */
 async function target(copiesMax = 16_384) {
-  const world = { now: 0, isDown: false, attempts: 0 };
+  const fixture = { now: 0, isDown: false, attempts: 0 };
   const registries: { name: string; ttlMs: number; size: number; isOpen: boolean }[] = [];
   const connect = async (options: { name: string; ttlMs: number }): Promise<ServerRegistry> => {
-    world.attempts += 1;
-    if (world.isDown) throw new Error('no connection');
+    fixture.attempts += 1;
+    if (fixture.isDown) throw new Error('no connection');
     const own = { ...options, size: 0, isOpen: true };
     registries.push(own);
     const register = async ({ service }: ServiceInput) => {
@@ -22,11 +22,11 @@ async function target(copiesMax = 16_384) {
     return { register, close, setRenewalPolicy: () => undefined } as unknown as ServerRegistry;
   };
   const times = { ttlMs: 15_000, renewMs: 1_667, renewMsEach: 0 };
-  const options = { name: 'm', ...times, copiesMax, connect, now: () => world.now };
+  const options = { name: 'm', ...times, copiesMax, connect, now: () => fixture.now };
   const writer = await ServerWriter.open(options);
   const register = (length: number) =>
     Promise.all(Array.from({ length }, () => writer.register({ service: 'web' })));
-  return { world, registries, writer, register };
+  return { fixture, registries, writer, register };
 }
 
 it('a mirror opens a registry with a longer TTL for each 1,024 copies, and closes all', async () => {
@@ -52,17 +52,17 @@ it('past its limit, a mirror advises -service, and reuses the room of removed an
 });
 
 it('a mirror that cannot open a further registry tries again after a pause, and can still close', async () => {
-  const { world, registries, writer, register } = await target();
+  const { fixture, registries, writer, register } = await target();
   await register(1_024);
-  world.isDown = true;
+  fixture.isDown = true;
   for (const now of [0, 9_999, 10_000]) {
-    world.now = now;
+    fixture.now = now;
     await expect(register(1)).rejects.toThrow('no connection');
   }
-  expect(world.attempts).toBe(3);
-  Object.assign(world, { isDown: false, now: 20_000 });
+  expect(fixture.attempts).toBe(3);
+  Object.assign(fixture, { isDown: false, now: 20_000 });
   await register(1_024);
-  world.isDown = true;
+  fixture.isDown = true;
   await expect(register(1)).rejects.toThrow('no connection');
   await writer[Symbol.asyncDispose]();
   expect(registries).toMatchObject([

@@ -10,12 +10,12 @@ import {
   shareOf,
   since,
 } from '../../../support/clients/fleet.ts';
-import type { Call, Scene } from '../../../support/clients/fleet.ts';
+import type { Call, Scenario } from '../../../support/clients/fleet.ts';
 
 describe('a busy fleet', () => {
   const busy = { seconds: 30, workers: () => 1 };
 
-  it.each<[string, Partial<Scene>, number]>([
+  it.each<[string, Partial<Scenario>, number]>([
     [
       'a few requests are dear',
       { cost: (random) => (random() < 0.05 ? 200 : 10), perSecond: 150 },
@@ -28,13 +28,13 @@ describe('a busy fleet', () => {
       0.75,
     ],
   ])('has shorter queues than with round robin if %s', async (_, given, ratio) => {
-    const scene = { ...busy, ...given };
-    const strict = await play(scene, { strategy: 'round-robin' });
-    expect(latencyOf(await play(scene), 90)).toBeLessThan(ratio * latencyOf(strict, 90));
+    const scenario = { ...busy, ...given };
+    const strict = await play(scenario, { strategy: 'round-robin' });
+    expect(latencyOf(await play(scenario), 90)).toBeLessThan(ratio * latencyOf(strict, 90));
   });
 
   it('avoids a slow instance although a tenant is over its quota', async () => {
-    const refuses: Scene['refuses'] = (_, __, random) => (random() < 0.005 ? 429 : undefined);
+    const refuses: Scenario['refuses'] = (_, __, random) => (random() < 0.005 ? 429 : undefined);
     const calls = await play({ ...busy, perSecond: 100, takes: firstTakes(10), refuses });
     expect(shareOf(calls, 0)).toBeLessThan(1);
   });
@@ -51,7 +51,7 @@ describe('equal, healthy servers get no longer queues than with round robin', ()
     calls.reduce((sum, { ms }) => sum + ms, 0) / calls.length;
 
   it.each([1, 11, 21])('if most calls take 2 s and the others 5 ms (seed %i)', async (seed) => {
-    const scene: Scene = {
+    const scenario: Scenario = {
       seconds: 190,
       perSecond: 16,
       instances: [{}, {}, {}, {}],
@@ -61,14 +61,17 @@ describe('equal, healthy servers get no longer queues than with round robin', ()
       isAborted: true,
       seed,
     };
-    const [aware, strict] = [await play(scene), await play(scene, { strategy: 'round-robin' })];
+    const [aware, strict] = [
+      await play(scenario),
+      await play(scenario, { strategy: 'round-robin' }),
+    ];
     expect(errorsOf(aware)).toBeLessThan(1);
     expect(meanOf(aware)).toBeLessThan(1.25 * meanOf(strict));
   });
 
   it.each([1, 11, 21])('if streams need a worker to begin (seed %i)', async (seed) => {
     const streamMs = 10_000;
-    const scene: Scene = {
+    const scenario: Scenario = {
       seconds: 75,
       perSecond: 41,
       instances: [{}, {}, {}, {}, {}, {}],
@@ -79,7 +82,10 @@ describe('equal, healthy servers get no longer queues than with round robin', ()
       isAborted: true,
       seed,
     };
-    const [aware, strict] = [await play(scene), await play(scene, { strategy: 'round-robin' })];
+    const [aware, strict] = [
+      await play(scenario),
+      await play(scenario, { strategy: 'round-robin' }),
+    ];
     expect(errorsOf(aware)).toBeLessThan(1);
     expect(meanOf(aware) - streamMs).toBeLessThan(1.5 * (meanOf(strict) - streamMs));
   });

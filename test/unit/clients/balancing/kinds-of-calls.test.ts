@@ -12,7 +12,7 @@ import {
   shareOf,
   since,
 } from '../../../support/clients/fleet.ts';
-import type { Call, Scene } from '../../../support/clients/fleet.ts';
+import type { Call, Scenario } from '../../../support/clients/fleet.ts';
 
 const weighing = (weights: readonly number[]) => weights.map((weight) => ({ weight }));
 
@@ -60,11 +60,16 @@ it('an instance whose headers come at once is avoided if its bodies are slow', a
   expect(shareOf(calls, 0)).toBeLessThan(1);
 });
 
-it.each<[string, Partial<Scene>]>([
+it.each<[string, Partial<Scenario>]>([
   ['whole responses', { cost: () => 500, perSecond: 30 }],
   ['streams that begin soon', { cost: () => 100, perSecond: 150, streams: () => 1_000 }],
-])('instances that send their headers early attract no calls, with %s', async (_, scene) => {
-  const calls = await play({ seconds: 30, workers: () => 4, flushes: (one) => one < 2, ...scene });
+])('instances that send their headers early attract no calls, with %s', async (_, scenario) => {
+  const calls = await play({
+    seconds: 30,
+    workers: () => 4,
+    flushes: (one) => one < 2,
+    ...scenario,
+  });
   expect(shareOf(calls, 0) + shareOf(calls, 1)).toBeLessThan(42);
 });
 
@@ -81,16 +86,18 @@ it('an instance that hangs is avoided although the timeout is shorter than a str
   expect(errorsOf(since(calls, 30_000))).toBeLessThan(10);
 });
 
-it.each<[string, Partial<Scene>]>([
+it.each<[string, Partial<Scenario>]>([
   ['it has the highest weight', { instances: weighing([3, 2, 1]) }],
   ['no stream has ended yet', { instances: [{}, {}, {}], streams: () => 1e6 }],
-])('a quiet caller avoids a late instance although %s', async (_, scene) => {
+])('a quiet caller avoids a late instance although %s', async (_, scenario) => {
   const takes = (instance: number) => (instance === 0 ? 1_500 : 20);
-  expect(shareOf(await play({ seconds: 60, perSecond: 5, takes, ...scene }), 0)).toBeLessThan(10);
+  expect(shareOf(await play({ seconds: 60, perSecond: 5, takes, ...scenario }), 0)).toBeLessThan(
+    10,
+  );
 });
 
 it('hardly any call times out while busy, equal instances get slow routes for half a minute', async () => {
-  const scene: Scene = {
+  const scenario: Scenario = {
     seconds: 40,
     perSecond: 20,
     workers: () => 8,
@@ -99,7 +106,7 @@ it('hardly any call times out while busy, equal instances get slow routes for ha
     takes: (_, cost, now) => (now < 10_000 ? 20 : cost),
   };
   const calls: Call[] = [];
-  for (let seed = 1; seed <= 20; seed += 1) calls.push(...(await play({ ...scene, seed })));
+  for (let seed = 1; seed <= 20; seed += 1) calls.push(...(await play({ ...scenario, seed })));
   expect(errorsOf(calls)).toBeLessThan(0.25);
 });
 
@@ -119,17 +126,17 @@ describe.each<[string, ClientOptions, string]>([
   ['preferZone', { preferZone: 'a' }, 'a'],
   ['an order by distance', { strategy: 'zone-first', near: 'n0' }, ''],
 ])('with %s', (_, options, zone) => {
-  const regions: Scene = {
+  const regions: Scenario = {
     seconds: 150,
     perSecond: 10,
     instances: [zone, zone, 'b', 'b', 'b'].map((name) => ({ zone: name })),
     takes: (instance, cost) => cost + (instance < 2 ? 0 : 80),
   };
   const farShare = (calls: readonly Call[]) => percent(calls, ({ instance }) => instance >= 2);
-  const polls = (share: number): Partial<Scene> => ({
+  const polls = (share: number): Partial<Scenario> => ({
     cost: (random) => (random() < share ? 5_000 : 20),
   });
-  const errors = (share: number): Partial<Scene> => ({
+  const errors = (share: number): Partial<Scenario> => ({
     refuses: (_instance, _now, random) => (random() < share ? 500 : undefined),
   });
 
@@ -137,8 +144,8 @@ describe.each<[string, ClientOptions, string]>([
     ['some are long polls', polls(0.3), 1],
     ['most are long polls', polls(0.6), 4],
     ['all fail everywhere', errors(1), 4],
-  ])('calls stay near if %s', async (__, scene, percentMax) => {
-    expect(farShare(await play({ ...regions, ...scene }, options))).toBeLessThan(percentMax);
+  ])('calls stay near if %s', async (__, scenario, percentMax) => {
+    expect(farShare(await play({ ...regions, ...scenario }, options))).toBeLessThan(percentMax);
   });
 
   it.each([
@@ -148,29 +155,29 @@ describe.each<[string, ClientOptions, string]>([
   ])(
     'most calls stay near if $failing per cent fail everywhere',
     async ({ failing, percentMax }) => {
-      const scene = { ...regions, ...errors(failing / 100) };
+      const scenario = { ...regions, ...errors(failing / 100) };
       const share = await medianOf(async (seed) =>
-        farShare(await play({ ...scene, seed }, options)),
+        farShare(await play({ ...scenario, seed }, options)),
       );
       expect(share).toBeLessThan(percentMax);
     },
   );
 
   it('calls leave a zone that hangs, although some are long polls', async () => {
-    const takes: Scene['takes'] = (instance, cost, now) =>
+    const takes: Scenario['takes'] = (instance, cost, now) =>
       instance < 2 && now > 60_000 ? 1e6 : cost;
     const calls = await play({ ...regions, ...polls(0.3), takes }, options);
     expect(farShare(since(calls, 65_000))).toBeGreaterThan(95);
   });
 
   it('calls leave a failing zone, although the others were last tried in an outage of all', async () => {
-    const refuses: Scene['refuses'] = (instance, now) =>
+    const refuses: Scenario['refuses'] = (instance, now) =>
       (now > 2_000 && now < 70_000) || (instance < 2 && now > 90_000) ? 503 : undefined;
     expect(errorsOf(since(await play({ ...regions, refuses }, options), 100_000))).toBeLessThan(3);
   });
 
   it('calls leave a zone that fails half of them', async () => {
-    const refuses: Scene['refuses'] = (instance, now, random) =>
+    const refuses: Scenario['refuses'] = (instance, now, random) =>
       instance < 2 && now > 20_000 && random() < 0.5 ? 500 : undefined;
     expect(errorsOf(since(await play({ ...regions, refuses }, options), 30_000))).toBeLessThan(3);
   });
@@ -179,7 +186,7 @@ describe.each<[string, ClientOptions, string]>([
 describe('an instance', () => {
   const firstFails = (instance: number) => (instance === 0 ? 500 : undefined);
 
-  it.each<[string, Partial<Scene>]>([
+  it.each<[string, Partial<Scenario>]>([
     [
       'answer 503 now and then',
       { refuses: (instance, _, random) => (instance === 0 || random() < 0.01 ? 503 : undefined) },

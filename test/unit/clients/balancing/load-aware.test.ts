@@ -14,7 +14,7 @@ import {
   shareOf,
   since,
 } from '../../../support/clients/fleet.ts';
-import type { Call, Scene } from '../../../support/clients/fleet.ts';
+import type { Call, Scenario } from '../../../support/clients/fleet.ts';
 
 const inTurns = { strategy: 'random' } as const;
 const equal = (count: number) => Array.from({ length: count }, () => ({}));
@@ -38,7 +38,7 @@ function expectEqualShares(calls: readonly Call[], count = 5): void {
 }
 
 describe('one bad instance', () => {
-  it.each<[string, Scene]>([
+  it.each<[string, Scenario]>([
     ['is 10 times slower', { seconds: 20, takes: firstTakes(10) }],
     ['is twice as slow', { seconds: 20, takes: firstTakes(2) }],
     ['of two is slow', { seconds: 20, instances: equal(2), takes: firstTakes(10) }],
@@ -61,9 +61,9 @@ describe('one bad instance', () => {
         takes: (instance, cost, now) => cost * (instance === 4 ? Math.max(1, 25 - now / 400) : 1),
       },
     ],
-  ])('that %s does not show in the 99th percentile', async (_, scene) => {
-    expect(latencyOf(await play(scene), 99)).toBeLessThan(31);
-    expect(latencyOf(await play(scene, inTurns), 99)).toBeGreaterThan(50);
+  ])('that %s does not show in the 99th percentile', async (_, scenario) => {
+    expect(latencyOf(await play(scenario), 99)).toBeLessThan(31);
+    expect(latencyOf(await play(scenario, inTurns), 99)).toBeGreaterThan(50);
   });
 
   it('that is slow does not show in the 90th percentile when calls are rare', async () => {
@@ -79,12 +79,12 @@ describe('one bad instance', () => {
   );
 
   it('that fails is avoided while the queues of the others stay short', async () => {
-    const scene = { seconds: 20, perSecond: 80, instances: equal(2), workers: () => 2 };
-    expect(errorsOf(await play({ ...scene, refuses: firstAnswers(503) }))).toBeLessThan(1);
+    const scenario = { seconds: 20, perSecond: 80, instances: equal(2), workers: () => 2 };
+    expect(errorsOf(await play({ ...scenario, refuses: firstAnswers(503) }))).toBeLessThan(1);
   });
 
   it('that fails is avoided again after the others have become slower for good', async () => {
-    const takes: Scene['takes'] = (_, cost, now) => (now > 5_000 ? 2_000 : 20) + cost / 20;
+    const takes: Scenario['takes'] = (_, cost, now) => (now > 5_000 ? 2_000 : 20) + cost / 20;
     const calls = await play({ seconds: 60, takes, refuses: firstAnswers(503) });
     expect(errorsOf(since(calls, 40_000))).toBeLessThan(1);
   });
@@ -133,7 +133,7 @@ describe('shares', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThan(1.01);
   });
 
-  it.each<[string, Omit<Scene, 'seconds'>]>([
+  it.each<[string, Omit<Scenario, 'seconds'>]>([
     ['with slow routes, uploads and long polls', { cost: mixed }],
     ['if every fifth call is slow', { cost: (_, index) => (index % 5 === 0 ? 500 : 10) }],
     ['if all fail', { refuses: () => 503 }],
@@ -144,29 +144,34 @@ describe('shares', () => {
     ],
     ['if all become slow', { takes: (_, cost, now) => (now > 3_000 ? 20 * cost : cost) }],
     ['among fifty clients', { clients: 50, perSecond: 600, workers: () => 4 }],
-  ])('are equal %s', async (_, scene) => {
-    expectEqualShares(await play({ seconds: 10, ...scene }));
+  ])('are equal %s', async (_, scenario) => {
+    expectEqualShares(await play({ seconds: 10, ...scenario }));
   });
 
-  it.each<[string, Omit<Scene, 'seconds'>]>([
+  it.each<[string, Omit<Scenario, 'seconds'>]>([
     ['fail', { refuses: (instance, now) => (instance === 0 || now > 5_000 ? 503 : undefined) }],
     [
       'are slow',
       { takes: (instance, cost, now) => (instance === 0 || now > 5_000 ? 10 : 1) * cost },
     ],
-  ])('are equal again when the others %s too', async (_, scene) => {
-    expectEqualShares(since(await play({ seconds: 12, ...scene }), 7_000));
+  ])('are equal again when the others %s too', async (_, scenario) => {
+    expectEqualShares(since(await play({ seconds: 12, ...scenario }), 7_000));
   });
 
   it.each([undefined, mixed])('follow the weights, however fast a canary is', async (cost) => {
-    const scene = { seconds: 10, instances: canary, takes: firstTakes(0.1), ...(cost && { cost }) };
-    expect(shareOf(await play(scene), 0)).toBeCloseTo(5, 0);
+    const scenario = {
+      seconds: 10,
+      instances: canary,
+      takes: firstTakes(0.1),
+      ...(cost && { cost }),
+    };
+    expect(shareOf(await play(scenario), 0)).toBeCloseTo(5, 0);
   });
 
   it.each([2, 3, 5])(
     'of slow calls are even, if these recur in step with %i instances',
     async (count) => {
-      const cost: Scene['cost'] = (_, index) => (index % count === 0 ? 150 : 10);
+      const cost: Scenario['cost'] = (_, index) => (index % count === 0 ? 150 : 10);
       const calls = await play({ seconds: 60, instances: equal(count), cost });
       const slow = calls.filter(({ ms }) => ms > 100);
       expectEqualShares(calls, count);
@@ -183,19 +188,19 @@ describe('shares', () => {
   });
 
   it('are equal although one connection was slow to open', async () => {
-    const cost: Scene['cost'] = (_, index) => (index === 0 ? 500 : 20);
+    const cost: Scenario['cost'] = (_, index) => (index === 0 ? 500 : 20);
     expectEqualShares(await play({ seconds: 30, ...oneAtATime, cost }));
   });
 
   it('leave out an instance of weight 0, unless all have that weight', async () => {
-    const scene = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
-    expect(shareOf(await play(scene), 0)).toBe(0);
+    const scenario = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
+    expect(shareOf(await play(scenario), 0)).toBe(0);
     expectEqualShares(await play({ seconds: 2, instances: [{ weight: 0 }, { weight: 0 }] }), 2);
   });
 });
 
 describe('an instance that has recovered', () => {
-  const troubles = (untilMs: number): [string, Omit<Scene, 'seconds'>][] => [
+  const troubles = (untilMs: number): [string, Omit<Scenario, 'seconds'>][] => [
     [
       'failures',
       { refuses: (instance, now) => (instance === 0 && now < untilMs ? 503 : undefined) },
@@ -206,17 +211,17 @@ describe('an instance that has recovered', () => {
     ],
   ];
 
-  it.each(troubles(9_500))('from %s has its share within 10 s', async (_, scene) => {
-    expectEqualShares(since(await play({ seconds: 23, ...scene }), 19_500));
+  it.each(troubles(9_500))('from %s has its share within 10 s', async (_, scenario) => {
+    expectEqualShares(since(await play({ seconds: 23, ...scenario }), 19_500));
   });
 
-  it.each(troubles(100_000))('from %s has its share within 200 rare calls', async (_, scene) => {
-    expectEqualShares(since(await play({ seconds: 200, ...oneAtATime, ...scene }), 140_000));
+  it.each(troubles(100_000))('from %s has its share within 200 rare calls', async (_, scenario) => {
+    expectEqualShares(since(await play({ seconds: 200, ...oneAtATime, ...scenario }), 140_000));
   });
 });
 
 describe('round robin does no better', () => {
-  it.each<[string, Omit<Scene, 'seconds'>]>([
+  it.each<[string, Omit<Scenario, 'seconds'>]>([
     ['near saturation', { perSecond: 450, workers: () => 2 }],
     ['under overload', { perSecond: 310, workers: () => 1, queueMax: 20 }],
     [
@@ -233,8 +238,8 @@ describe('round robin does no better', () => {
       },
     ],
   ])('%s', async (_, given) => {
-    const scene = { seconds: 30, ...given };
-    const [aware, plain] = [await play(scene), await play(scene, inTurns)];
+    const scenario = { seconds: 30, ...given };
+    const [aware, plain] = [await play(scenario), await play(scenario, inTurns)];
     expect(errorsOf(aware)).toBeLessThan(errorsOf(plain) + 0.5);
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
@@ -242,7 +247,7 @@ describe('round robin does no better', () => {
   it.each([1, 10])(
     'if the others would turn down the load of a distant instance (%i clients)',
     async (clients) => {
-      const scene: Scene = {
+      const scenario: Scenario = {
         seconds: 200,
         perSecond: 96,
         clients,
@@ -254,8 +259,8 @@ describe('round robin does no better', () => {
       };
       const excess = await medianOf(
         async (seed) =>
-          errorsOf(await play({ ...scene, seed })) -
-          errorsOf(await play({ ...scene, seed }, inTurns)),
+          errorsOf(await play({ ...scenario, seed })) -
+          errorsOf(await play({ ...scenario, seed }, inTurns)),
       );
       expect(excess).toBeLessThan(0.25);
     },
@@ -264,14 +269,14 @@ describe('round robin does no better', () => {
   it.each([{ timeoutMs: 50 }, { queueMax: 1 }])(
     'in strict order, which spaces the calls most evenly (%j)',
     async (limit) => {
-      const scene = { seconds: 100, perSecond: 175, workers: () => 1, ...limit };
-      const strict = await play(scene, { strategy: 'round-robin' });
-      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(strict) + 0.5);
+      const scenario = { seconds: 100, perSecond: 175, workers: () => 1, ...limit };
+      const strict = await play(scenario, { strategy: 'round-robin' });
+      expect(errorsOf(await play(scenario))).toBeLessThan(errorsOf(strict) + 0.5);
     },
   );
 
   it('if ten clients begin at once to skip two of three instances', async () => {
-    const scene: Scene = {
+    const scenario: Scenario = {
       seconds: 40,
       perSecond: 127,
       clients: 10,
@@ -280,13 +285,13 @@ describe('round robin does no better', () => {
       timeoutMs: 1_000,
       refuses: (instance, now) => (instance < 2 && now > 5_000 ? 500 : undefined),
     };
-    expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)));
+    expect(errorsOf(await play(scenario))).toBeLessThan(errorsOf(await play(scenario, inTurns)));
   });
 
   it.each([30, 100])(
     'if calls would time out in the queues without an instance that fails %i per cent of them',
     async (failing) => {
-      const scene: Scene = {
+      const scenario: Scenario = {
         seconds: 40,
         perSecond: 130,
         instances: equal(3),
@@ -295,7 +300,9 @@ describe('round robin does no better', () => {
         refuses: (instance, now, random) =>
           instance === 0 && now > 3_000 && 100 * random() < failing ? 500 : undefined,
       };
-      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.5);
+      expect(errorsOf(await play(scenario))).toBeLessThan(
+        errorsOf(await play(scenario, inTurns)) + 0.5,
+      );
     },
   );
 });
@@ -315,7 +322,7 @@ describe('with outlier detection', () => {
   );
 
   it('an instance that is gone does not keep its replacement from being ejected', async () => {
-    const replace: Scene['events'] = {
+    const replace: Scenario['events'] = {
       2_000: (node) => {
         node.withdraw('n0', 'web');
         offer(node, 5);
@@ -328,7 +335,7 @@ describe('with outlier detection', () => {
   });
 
   it('an ejection outlasts a spell of maintenance, but not the registration', async () => {
-    const events: Scene['events'] = {
+    const events: Scenario['events'] = {
       1_000: (node) => offer(node, 0, { mode: 'maintenance' }),
       1_500: (node) => offer(node, 0),
       3_000: (node) => node.withdraw('n0', 'web'),

@@ -6,7 +6,7 @@
 import { expect, it } from 'vitest';
 
 import { play } from '../../../support/clients/fleet.ts';
-import type { Call, Scene } from '../../../support/clients/fleet.ts';
+import type { Call, Scenario } from '../../../support/clients/fleet.ts';
 
 const answered = (calls: readonly Call[]) => calls.filter(({ status }) => status === 200).length;
 
@@ -14,7 +14,7 @@ it.each([1, 2, 3])(
   'three overloaded servers answer as many requests as by round robin (seed %i)',
   async (seed) => {
     // The servers can answer 60 requests a second.
-    const scene: Scene = {
+    const scenario: Scenario = {
       seed,
       seconds: 45,
       perSecond: 75,
@@ -25,7 +25,7 @@ it.each([1, 2, 3])(
       timeoutMs: 10_000,
       isAborted: true,
     };
-    const baseline = answered(await play(scene, { strategy: 'round-robin' }));
-    expect(answered(await play(scene))).toBeGreaterThan(0.97 * baseline);
+    const baseline = answered(await play(scenario, { strategy: 'round-robin' }));
+    expect(answered(await play(scenario))).toBeGreaterThan(0.97 * baseline);
   },
 );

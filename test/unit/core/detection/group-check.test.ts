@@ -16,7 +16,7 @@ type Conduct = 'well' | 'serf' | 'ended' | 'walled' | 'vanished' | 'tcp-only';
 const peers = ['b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 
 /** The node `a`, which has tethers to `b` and `c`, among members whose answers the test decides. */
-class Scene {
+class Fixture {
   readonly node: Harness;
   readonly #conducts = new Map<string, Conduct>();
   readonly #tethers = new Map<string, number>();
@@ -96,8 +96,8 @@ class Scene {
 }
 
 describe('a node whose tethers have ended', () => {
-  const group = (scene = new Scene()) => scene.end('bcde').hearOf('fg');
-  const askedAbout = (name: string, { node }: Scene) =>
+  const group = (fixture = new Fixture()) => fixture.end('bcde').hearOf('fg');
+  const askedAbout = (name: string, { node }: Fixture) =>
     node.sentOf('indirect-ping').filter((ping) => ping.node === name).length;
 
   it('declares the following members failed within a second, up to the first that answers', () => {
@@ -105,31 +105,31 @@ describe('a node whose tethers have ended', () => {
   });
 
   it('asks no relay after a single death', () => {
-    expect(askedAbout('b', new Scene().end('b').run(150))).toBe(0);
+    expect(askedAbout('b', new Fixture().end('b').run(150))).toBe(0);
   });
 
   it('checks no group if the tethers were reset, as a firewall does', () => {
-    expect(new Scene().end('bcdefg', false).hearOf('hi').run(3_000).failed).toBe('bchi');
+    expect(new Fixture().end('bcdefg', false).hearOf('hi').run(3_000).failed).toBe('bchi');
   });
 
   it('keeps members that may only be cut off, until two later ones are seen to end', () => {
-    const scene = new Scene().set('g', 'walled').end('bcdef').hearOf('hi').run(4_000);
-    expect(scene.failed).toBe('bchi');
-    expect(scene.hearOf('ef').run(1_000).failed).toBe('bcdefhi');
+    const fixture = new Fixture().set('g', 'walled').end('bcdef').hearOf('hi').run(4_000);
+    expect(fixture.failed).toBe('bchi');
+    expect(fixture.hearOf('ef').run(1_000).failed).toBe('bcdefhi');
   });
 
   it.each(['g', 'eg'])('keeps members whose tethers may lead past the deaths of %s', (names) => {
-    expect(new Scene().end('bcdef').hearOf(names).run(4_000).failed).toBe(`bc${names}`);
+    expect(new Fixture().end('bcdef').hearOf(names).run(4_000).failed).toBe(`bc${names}`);
   });
 
   it('keeps a group if only deaths in its middle were seen, as behind a one-way firewall', () => {
-    expect(new Scene().end('bcdg').hearOf('ef').run(4_000).failed).toBe('bcef');
+    expect(new Fixture().end('bcdg').hearOf('ef').run(4_000).failed).toBe('bcef');
   });
 
   it('does not take the failure of a suspect for the end of a group', () => {
-    const scene = new Scene();
-    scene.node.hear('j', { kind: 'suspect', incarnation: 1, node: 'f', from: 'j' });
-    expect(group(scene).run(3_000).failed).toBe('bcfg');
+    const fixture = new Fixture();
+    fixture.node.hear('j', { kind: 'suspect', incarnation: 1, node: 'f', from: 'j' });
+    expect(group(fixture).run(3_000).failed).toBe('bcfg');
   });
 
   it('keeps the members that a relay reaches', () => {
@@ -141,30 +141,30 @@ describe('a node whose tethers have ended', () => {
   });
 
   it('keeps a member that answered its last probe only by TCP', () => {
-    const scene = new Scene({ probeIntervalMs: 1_000 }).set('d', 'tcp-only').run(14_000);
-    expect(group(scene).run(1_000).failed).toBe('bcefg');
+    const fixture = new Fixture({ probeIntervalMs: 1_000 }).set('d', 'tcp-only').run(14_000);
+    expect(group(fixture).run(1_000).failed).toBe('bcefg');
   });
 
   it('stops checking a member that has announced its restart', () => {
-    const scene = group().run(300).set('e', 'vanished');
-    scene.node.hear('e', alive('e', 2));
-    const asked = askedAbout('e', scene);
-    expect(askedAbout('e', scene.run(300))).toBe(asked);
+    const fixture = group().run(300).set('e', 'vanished');
+    fixture.node.hear('e', alive('e', 2));
+    const asked = askedAbout('e', fixture);
+    expect(askedAbout('e', fixture.run(300))).toBe(asked);
   });
 
   it('discards the refusals from before a pause of its own process', () => {
-    const scene = group().run(600).set('e', 'vanished');
-    scene.node.input({ kind: 'paused', forMs: 1_000 });
-    expect(scene.run(1_000).failed).toBe('bcdfg');
+    const fixture = group().run(600).set('e', 'vanished');
+    fixture.node.input({ kind: 'paused', forMs: 1_000 });
+    expect(fixture.run(1_000).failed).toBe('bcdfg');
   });
 
   it('finds members that end just after they have answered', () => {
-    expect(group(new Scene().end('bc').run(50)).run(1_500).failed).toBe('bcdefg');
+    expect(group(new Fixture().end('bc').run(50)).run(1_500).failed).toBe('bcdefg');
   });
 
   it('checks once more if the members of a check have failed by other means', () => {
-    const scene = new Scene().end('bc').hearOf('bc').run(50).end('de').hearOf('fg');
-    expect(askedAbout('d', scene.run(250))).toBeGreaterThan(0);
+    const fixture = new Fixture().end('bc').hearOf('bc').run(50).end('de').hearOf('fg');
+    expect(askedAbout('d', fixture.run(250))).toBeGreaterThan(0);
   });
 
   it('finds the members behind a Serf agent', () => {
@@ -172,56 +172,58 @@ describe('a node whose tethers have ended', () => {
   });
 
   it('checks a member itself if the node that asked for the check ends too', () => {
-    const scene = new Scene().hearOf('efghij').run(50).end('d');
-    scene.node.hear('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
-    expect(scene.end('bc').run(700).failed).toBe('bcdefghij');
+    const fixture = new Fixture().hearOf('efghij').run(50).end('d');
+    fixture.node.hear('c', { kind: 'refusal-report', from: 'c', node: 'd', refusals: 1 });
+    expect(fixture.end('bc').run(700).failed).toBe('bcdefghij');
   });
 
   it('waits for no witness that has failed', () => {
-    const scene = new Scene().end('c');
-    scene.node.hear('b', { kind: 'refusal-report', from: 'b', node: 'c', refusals: 1 });
-    scene.hearOf('b').run(200);
-    expect(scene.failed).toBe('bc');
+    const fixture = new Fixture().end('c');
+    fixture.node.hear('b', { kind: 'refusal-report', from: 'b', node: 'c', refusals: 1 });
+    fixture.hearOf('b').run(200);
+    expect(fixture.failed).toBe('bc');
   });
 
   it('checks again if a request for a tether is refused soon afterwards', () => {
-    const scene = group().set('de', 'walled').run(3_000).end('de');
-    scene.node.hear('j', alive('d', 2), alive('k'));
-    expect(scene.run(3_000).failed).toBe('bcdefg');
+    const fixture = group().set('de', 'walled').run(3_000).end('de');
+    fixture.node.hear('j', alive('d', 2), alive('k'));
+    expect(fixture.run(3_000).failed).toBe('bcdefg');
   });
 
   it('stops checking ten seconds after the last death that it has seen', () => {
-    const scene = new Scene().end('bcde').run(recentMs + 2_000);
-    const asked = askedAbout('d', scene);
-    scene.node.hear('j', alive('d', 2), alive('k'));
-    expect(askedAbout('d', scene.run(3_000))).toBe(asked);
+    const fixture = new Fixture().end('bcde').run(recentMs + 2_000);
+    const asked = askedAbout('d', fixture);
+    fixture.node.hear('j', alive('d', 2), alive('k'));
+    expect(askedAbout('d', fixture.run(3_000))).toBe(asked);
   });
 });
 
 describe('a node that has declared a group failed', () => {
   const declared = (options = {}) =>
-    new Scene({ gossipNodes: 0, ...options }).end('bcde').hearOf('fg').run(3_000);
+    new Fixture({ gossipNodes: 0, ...options }).end('bcde').hearOf('fg').run(3_000);
   /** The members of the group's middle that get a ping in this time. */
-  const pinged = (scene: Scene, forMs: number): string[] => {
-    const before = scene.node.sentOf('ping').length;
-    const pings = scene.run(forMs).node.sentOf('ping').slice(before);
+  const pinged = (fixture: Fixture, forMs: number): string[] => {
+    const before = fixture.node.sentOf('ping').length;
+    const pings = fixture.run(forMs).node.sentOf('ping').slice(before);
     return pings.map(({ node }) => node).filter((name) => 'de'.includes(name));
   };
-  const pushPulls = ({ node }: Scene) =>
+  const pushPulls = ({ node }: Fixture) =>
     node.exchanges().flatMap(({ to, request }) => (request.kind === 'push-pull' ? to.ip : []));
 
   it('pings the members whose death nobody saw, in turn and four times a second, and then gives up', () => {
-    const scene = declared();
-    expect(pinged(scene, 1_000).toSorted().join('')).toBe('ddee');
-    scene.run(searchMs);
-    expect(pinged(scene, 3_000)).toEqual([]);
+    const fixture = declared();
+    expect(pinged(fixture, 1_000).toSorted().join('')).toBe('ddee');
+    fixture.run(searchMs);
+    expect(pinged(fixture, 3_000)).toEqual([]);
   });
 
   it('exchanges its state with one of them once, when it answers', () => {
-    const scene = declared();
-    expect(pushPulls(scene)).not.toContain(addressOf('e').ip);
+    const fixture = declared();
+    expect(pushPulls(fixture)).not.toContain(addressOf('e').ip);
     const { ip } = addressOf('e');
-    expect(pushPulls(scene.set('e', 'well').run(2_000)).filter((one) => one === ip)).toEqual([ip]);
+    expect(pushPulls(fixture.set('e', 'well').run(2_000)).filter((one) => one === ip)).toEqual([
+      ip,
+    ]);
   });
 
   it.each([
@@ -233,32 +235,32 @@ describe('a node that has declared a group failed', () => {
   });
 
   it('pings neither one that has been removed, nor an address that a live member has taken over', () => {
-    const scene = declared();
-    scene.node.hear('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
-    scene.node.hear('j', { ...alive('e'), node: 'k' });
-    expect(pinged(scene, 2_000)).toEqual([]);
+    const fixture = declared();
+    fixture.node.hear('j', { kind: 'leave-intent', time: 9, node: 'd', prune: false });
+    fixture.node.hear('j', { ...alive('e'), node: 'k' });
+    expect(pinged(fixture, 2_000)).toEqual([]);
   });
 
   it('pings the members of a later group too', () => {
-    const scene = declared().run(searchMs).set('bcdefg', 'well');
-    for (const name of 'bcdefg') scene.node.hear(name, alive(name, 2));
-    scene.run(3_000).end('bcde');
+    const fixture = declared().run(searchMs).set('bcdefg', 'well');
+    for (const name of 'bcdefg') fixture.node.hear(name, alive(name, 2));
+    fixture.run(3_000).end('bcde');
     for (const node of 'fg')
-      scene.node.hear('j', { kind: 'dead', incarnation: 2, node, from: 'z' });
-    expect(pinged(scene.set('fg', 'ended').run(3_000), 1_000)).toHaveLength(4);
+      fixture.node.hear('j', { kind: 'dead', incarnation: 2, node, from: 'z' });
+    expect(pinged(fixture.set('fg', 'ended').run(3_000), 1_000)).toHaveLength(4);
   });
 
   it('pings none of them after it has left', () => {
-    const scene = declared();
-    scene.node.command({ kind: 'leave' });
-    expect(pinged(scene, 2_000)).toEqual([]);
+    const fixture = declared();
+    fixture.node.command({ kind: 'leave' });
+    expect(pinged(fixture, 2_000)).toEqual([]);
   });
 });
 
 describe('the verdicts on dead processes', () => {
-  const withoutGossip = () => new Scene({ gossipNodes: 0 });
-  const sentToLast = (scene: Scene): string => {
-    const dead = scene
+  const withoutGossip = () => new Fixture({ gossipNodes: 0 });
+  const sentToLast = (fixture: Fixture): string => {
+    const dead = fixture
       .run(1_000)
       .node.sent.flatMap(({ to, message }) =>
         to.ip === addressOf('j').ip && message.kind === 'dead' ? [message.node] : [],
@@ -271,8 +273,8 @@ describe('the verdicts on dead processes', () => {
   });
 
   it('are left to gossip if there is only one', () => {
-    const scene = withoutGossip().end('b').hearOf('b');
-    expect([sentToLast(scene), scene.failed]).toEqual(['', 'b']);
+    const fixture = withoutGossip().end('b').hearOf('b');
+    expect([sentToLast(fixture), fixture.failed]).toEqual(['', 'b']);
   });
 
   it('are left to gossip by a node that has seen no process end', () => {
@@ -280,9 +282,9 @@ describe('the verdicts on dead processes', () => {
   });
 
   it('are not passed on for other nodes in a large cluster', () => {
-    const scene = withoutGossip();
-    for (let at = 0; at < 2 * groupMax; at += 1) scene.node.hear('j', alive(`j${at}`));
-    expect(sentToLast(scene.end('bc').run(2_000).hearOf('g'))).toBe('bc');
+    const fixture = withoutGossip();
+    for (let at = 0; at < 2 * groupMax; at += 1) fixture.node.hear('j', alive(`j${at}`));
+    expect(sentToLast(fixture.end('bc').run(2_000).hearOf('g'))).toBe('bc');
   });
 
   it('are no longer sent after ten seconds', () => {
@@ -290,8 +292,8 @@ describe('the verdicts on dead processes', () => {
   });
 
   it('are no longer sent once the member has returned', () => {
-    const scene = withoutGossip().hearOf('f').run(1_000).set('f', 'well');
-    scene.node.hear('f', alive('f', 2));
-    expect(sentToLast(scene.end('bc'))).toBe('bc');
+    const fixture = withoutGossip().hearOf('f').run(1_000).set('f', 'well');
+    fixture.node.hear('f', alive('f', 2));
+    expect(sentToLast(fixture.end('bc'))).toBe('bc');
   });
 });

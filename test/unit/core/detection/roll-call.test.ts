@@ -13,7 +13,7 @@ const suspect = (node: string) => ({ kind: 'suspect', node, incarnation: 1, from
 const many = (count: number) => Array.from({ length: count }, (_, at) => `m${at}`);
 
 /** A node whose peers answer as the fields say. */
-class Scene {
+class Fixture {
   readonly node = new Harness();
   /** The members that answer the node's pings. */
   present: readonly string[];
@@ -92,10 +92,10 @@ class Scene {
 }
 
 /** Four members are silent, two of them are suspected, and the roll call has just begun. */
-function called(changes: Partial<Scene> = {}): Scene {
-  const scene = Object.assign(new Scene(['w', 'x', 'y', 'z']), changes);
-  scene.failProbe(suspect('w'), suspect('x'));
-  return scene;
+function called(changes: Partial<Fixture> = {}): Fixture {
+  const fixture = Object.assign(new Fixture(['w', 'x', 'y', 'z']), changes);
+  fixture.failProbe(suspect('w'), suspect('x'));
+  return fixture;
 }
 
 describe('the members that miss a roll call', () => {
@@ -104,14 +104,14 @@ describe('the members that miss a roll call', () => {
     ['most relays send a nack', { nacking: ['b', 'c'] }, ['b', 'c']],
     ['the nacks come as late as those of Serf agents', { nackMs: 520 }, relays],
   ])('fail after the shortest timeout if %s', (_, changes, nackedBy) => {
-    const scene = called(changes);
-    scene.run(1_000 + shortestMs);
-    expect(scene.failed).toEqual([]);
-    scene.run(200);
-    expect(scene.failed).toEqual(['w', 'x', 'y', 'z']);
-    for (const { cause } of scene.failures)
+    const fixture = called(changes);
+    fixture.run(1_000 + shortestMs);
+    expect(fixture.failed).toEqual([]);
+    fixture.run(200);
+    expect(fixture.failed).toEqual(['w', 'x', 'y', 'z']);
+    for (const { cause } of fixture.failures)
       expect(Reflect.get(cause, 'nackedBy').toSorted()).toEqual(nackedBy);
-    expect(scene.node.engine.stats().measures.suspicionsUnconfirmed).toBe(0);
+    expect(fixture.node.engine.stats().measures.suspicionsUnconfirmed).toBe(0);
   });
 
   it.each([
@@ -119,86 +119,86 @@ describe('the members that miss a roll call', () => {
     ['most relays are silent', { nacking: ['b'] }],
     ['a relay reaches them', { hidden: ['w', 'x', 'y', 'z'] }],
   ])('keep a long timeout if %s', (_, changes) => {
-    const scene = called(changes);
-    scene.run(2 * shortestMs);
-    expect(scene.failed).toEqual([]);
+    const fixture = called(changes);
+    fixture.run(2 * shortestMs);
+    expect(fixture.failed).toEqual([]);
   });
 
   it.each([
     ['during the probes', 700],
     ['after the probes', 1_500],
   ])('keep a long timeout if this process was paused %s', (_, afterMs) => {
-    const scene = called();
-    scene.run(afterMs);
-    scene.node.input({ kind: 'paused', forMs: 1_000 });
-    scene.run(shortestMs + 1_000);
-    expect(scene.failed).toEqual([]);
+    const fixture = called();
+    fixture.run(afterMs);
+    fixture.node.input({ kind: 'paused', forMs: 1_000 });
+    fixture.run(shortestMs + 1_000);
+    expect(fixture.failed).toEqual([]);
   });
 
   it('are not suspected if they answer the second ping, or announce themselves', () => {
-    const scene = called();
-    scene.present = [...relays, 'y'];
-    scene.run(700);
-    scene.node.hear('b', alive('z', 2));
-    scene.run(700);
-    expect(['y', 'z'].map((name) => scene.node.member(name)?.status)).toEqual(['alive', 'alive']);
+    const fixture = called();
+    fixture.present = [...relays, 'y'];
+    fixture.run(700);
+    fixture.node.hear('b', alive('z', 2));
+    fixture.run(700);
+    expect(['y', 'z'].map((name) => fixture.node.member(name)?.status)).toEqual(['alive', 'alive']);
   });
 
   it('get a whole new timeout if they answer, but their refutation is lost', () => {
-    const scene = called();
-    scene.run(1_200);
-    scene.present = [...relays, 'w', 'x', 'y', 'z'];
-    scene.run(2 * shortestMs);
-    expect(scene.failed).toEqual([]);
-    expect(scene.count('ping', 'y')).toBeLessThan(10);
+    const fixture = called();
+    fixture.run(1_200);
+    fixture.present = [...relays, 'w', 'x', 'y', 'z'];
+    fixture.run(2 * shortestMs);
+    expect(fixture.failed).toEqual([]);
+    expect(fixture.count('ping', 'y')).toBeLessThan(10);
   });
 
   it('get their accusation with each ping, and then again and again until they refute', () => {
-    const scene = called();
-    const [ping, next] = scene.sent.filter(({ to }) => to.ip === addressOf('w').ip).slice(-2);
+    const fixture = called();
+    const [ping, next] = fixture.sent.filter(({ to }) => to.ip === addressOf('w').ip).slice(-2);
     expect([ping?.message.kind, next?.message]).toEqual(['ping', { ...suspect('w'), from: 'a' }]);
-    scene.run(1_200);
-    scene.node.hear('z', alive('z', 2));
-    scene.present = [...relays, 'z'];
-    scene.sent.length = 0;
-    scene.run(shortestMs);
+    fixture.run(1_200);
+    fixture.node.hear('z', alive('z', 2));
+    fixture.present = [...relays, 'z'];
+    fixture.sent.length = 0;
+    fixture.run(shortestMs);
     // Six repeats and two verifications. Gossip and regular probes can add some.
-    expect(scene.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(8);
-    expect(scene.count('suspect', 'z', 'z')).toBe(0);
+    expect(fixture.count('suspect', 'y', 'y')).toBeGreaterThanOrEqual(8);
+    expect(fixture.count('suspect', 'z', 'z')).toBe(0);
   });
 
   it('are accused at the relays too, after the gossip about them has ended', () => {
-    const scene = called();
-    scene.run(4_200);
-    scene.sent.length = 0;
-    scene.run(700);
+    const fixture = called();
+    fixture.run(4_200);
+    fixture.sent.length = 0;
+    fixture.run(700);
     const accusation = { to: expect.toBeOneOf(relays.map(addressOf)), message: suspect('w') };
-    expect(scene.sent).toContainEqual(expect.objectContaining(accusation));
+    expect(fixture.sent).toContainEqual(expect.objectContaining(accusation));
   });
 
   it.each([false, true])(
     'are accused at the relays that reach them, unless the suspicion is provisional (%s)',
     (isProvisional) => {
-      const scene = Object.assign(new Scene(['w', 'x']), { hidden: ['w', 'x'] });
-      scene.failProbe(
-        ...scene.hidden.map((name) => ({
+      const fixture = Object.assign(new Fixture(['w', 'x']), { hidden: ['w', 'x'] });
+      fixture.failProbe(
+        ...fixture.hidden.map((name) => ({
           ...suspect(name),
           ...(isProvisional && { isProvisional }),
         })),
       );
       // By then, the gossip about them has ended.
-      scene.run(400);
-      scene.sent.length = 0;
-      scene.run(600);
+      fixture.run(400);
+      fixture.sent.length = 0;
+      fixture.run(600);
       for (const relay of relays)
-        expect(scene.count('suspect', 'w', relay)).toBe(isProvisional ? 0 : 1);
+        expect(fixture.count('suspect', 'w', relay)).toBe(isProvisional ? 0 : 1);
     },
   );
 
   it('get no confirmation by gossip if they are suspected already', () => {
-    const scene = called();
-    scene.run(1_500);
-    const accused = scene.sent.flatMap(({ to, message }) =>
+    const fixture = called();
+    fixture.run(1_500);
+    const accused = fixture.sent.flatMap(({ to, message }) =>
       message.kind === 'suspect' && message.from === 'a' && to.ip !== addressOf(message.node).ip
         ? [message.node]
         : [],
@@ -207,19 +207,19 @@ describe('the members that miss a roll call', () => {
   });
 
   it('are probed through the relays only once, although the rounds go on', () => {
-    const scene = new Scene(many(40), ['b']);
-    scene.run(13_000);
-    expect(scene.failed).toEqual(many(40).toSorted());
-    expect(Math.min(...many(40).map((name) => scene.count('indirect-ping', name, 'b')))).toBe(1);
+    const fixture = new Fixture(many(40), ['b']);
+    fixture.run(13_000);
+    expect(fixture.failed).toEqual(many(40).toSorted());
+    expect(Math.min(...many(40).map((name) => fixture.count('indirect-ping', name, 'b')))).toBe(1);
   });
 });
 
 describe('a node', () => {
   it('leaves a single silent member to SWIM, also if no nack comes in time', () => {
-    const scene = Object.assign(new Scene(['z']), { nackMs: 520 });
-    scene.run(10_000);
-    expect(scene.bursts).not.toEqual([]);
-    expect(scene.failed).toEqual([]);
+    const fixture = Object.assign(new Fixture(['z']), { nackMs: 520 });
+    fixture.run(10_000);
+    expect(fixture.bursts).not.toEqual([]);
+    expect(fixture.failed).toEqual([]);
   });
 
   it.each([
@@ -228,58 +228,58 @@ describe('a node', () => {
     { members: 199, suspects: 9, isCalled: false },
     { members: 199, suspects: 10, isCalled: true },
   ])('with $suspects suspects among $members peers calls the roll: $isCalled', (row) => {
-    const scene = new Scene([], many(row.members - 1));
-    scene.failProbe(...many(row.suspects - 1).map(suspect));
-    scene.run(1_500);
-    expect(scene.bursts.length > 0).toBe(row.isCalled);
+    const fixture = new Fixture([], many(row.members - 1));
+    fixture.failProbe(...many(row.suspects - 1).map(suspect));
+    fixture.run(1_500);
+    expect(fixture.bursts.length > 0).toBe(row.isCalled);
   });
 
   it.each([
-    ['directly', () => new Scene([], many(20))],
-    ['through relays', () => Object.assign(new Scene(many(20), []), { hidden: many(20) })],
+    ['directly', () => new Fixture([], many(20))],
+    ['through relays', () => Object.assign(new Fixture(many(20), []), { hidden: many(20) })],
   ])('calls no roll for rumours, while its own probes succeed %s', (_, create) => {
-    const scene = create();
-    scene.node.hear('b', ...many(2).map(suspect));
-    scene.run(8_000);
-    expect(scene.bursts).toEqual([]);
+    const fixture = create();
+    fixture.node.hear('b', ...many(2).map(suspect));
+    fixture.run(8_000);
+    expect(fixture.bursts).toEqual([]);
   });
 
   it('asks a large cluster in rounds of equal size, and then pauses', () => {
-    const scene = new Scene([], many(210));
-    scene.failProbe(...many(11).map(suspect));
-    scene.run(7_000);
-    const rounds = scene.bursts.filter((count) => count > 20);
+    const fixture = new Fixture([], many(210));
+    fixture.failProbe(...many(11).map(suspect));
+    fixture.run(7_000);
+    const rounds = fixture.bursts.filter((count) => count > 20);
     expect(rounds).toHaveLength(3);
     expect(Math.max(...rounds)).toBeLessThanOrEqual(rollCallMembersMax);
-    expect(many(210).filter((name) => scene.count('ping', name) === 0)).toEqual([]);
+    expect(many(210).filter((name) => fixture.count('ping', name) === 0)).toEqual([]);
   });
 
   it('that reaches only one member probes the others through it only when it asks all', () => {
-    const scene = Object.assign(new Scene(many(30), ['b']), { hidden: many(30) });
-    scene.failProbe(...many(2).map(suspect));
-    scene.run(5_000);
-    const requests = scene.sent.filter(({ message }) => message.kind === 'indirect-ping');
+    const fixture = Object.assign(new Fixture(many(30), ['b']), { hidden: many(30) });
+    fixture.failProbe(...many(2).map(suspect));
+    fixture.run(5_000);
+    const requests = fixture.sent.filter(({ message }) => message.kind === 'indirect-ping');
     expect(requests.filter(({ to }) => to.ip === addressOf('b').ip).length).toBeLessThan(40);
-    expect(scene.bursts.length).toBeGreaterThan(6);
+    expect(fixture.bursts.length).toBeGreaterThan(6);
   });
 
   it('in a small cluster needs only one round, and does not probe the failed members again', () => {
-    const scene = new Scene(many(8), ['b']);
-    scene.run(5_000, () => scene.bursts.length > 0);
-    scene.run(1_200 + shortestMs);
-    expect(scene.failed).toEqual(many(8));
-    scene.sent.length = 0;
-    scene.run(10_000);
-    expect(scene.sent.filter(({ message }) => message.kind === 'indirect-ping')).toEqual([]);
+    const fixture = new Fixture(many(8), ['b']);
+    fixture.run(5_000, () => fixture.bursts.length > 0);
+    fixture.run(1_200 + shortestMs);
+    expect(fixture.failed).toEqual(many(8));
+    fixture.sent.length = 0;
+    fixture.run(10_000);
+    expect(fixture.sent.filter(({ message }) => message.kind === 'indirect-ping')).toEqual([]);
   });
 
   it('that reaches nobody asks all members once, opens no connections to them, and then asks samples', () => {
-    const scene = Object.assign(new Scene(many(99), []), { nacking: [] });
-    scene.node.advance(4_500);
-    expect(new Set(scene.node.sentOf('ping').map(({ node }) => node)).size).toBe(99);
-    expect(scene.node.exchanges().length).toBeLessThan(4);
-    scene.node.clear();
-    scene.run(12_000);
-    expect(Math.max(...scene.bursts)).toBeLessThan(15);
+    const fixture = Object.assign(new Fixture(many(99), []), { nacking: [] });
+    fixture.node.advance(4_500);
+    expect(new Set(fixture.node.sentOf('ping').map(({ node }) => node)).size).toBe(99);
+    expect(fixture.node.exchanges().length).toBeLessThan(4);
+    fixture.node.clear();
+    fixture.run(12_000);
+    expect(Math.max(...fixture.bursts)).toBeLessThan(15);
   });
 });

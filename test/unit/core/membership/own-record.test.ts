@@ -135,13 +135,13 @@ const accusations = fc.array(
 );
 
 it('an outdated accusation gets the newer alive message in reply, once in a gossip interval', async () => {
-  const property = fc.property(accusations, (story) => {
+  const property = fc.property(accusations, (scenario) => {
     const harness = Harness.withPeers({ gossipNodes: 0 }).meet('x', 'y', 'z', ...crowd(3));
     harness.command({ kind: 'set-tags', tags: tagsOf('web') });
     harness.hear('w', ...['x', 'y', 'z'].map((name) => alive(name, 2)));
     harness.hear('w', { kind: 'suspect', node: 'z', incarnation: 2, from: 'w' });
     const answeredAt = new Map<string, number>();
-    for (const { about, sender, afterMs } of story) {
+    for (const { about, sender, afterMs } of scenario) {
       harness.advance(afterMs);
       harness.clear();
       harness.hear(addressOf(sender), dead(about, 1, sender));
@@ -165,10 +165,10 @@ const intents = fc.record({
 });
 
 it('a node refutes a forced leave once, after a probe timeout in which it may still leave itself', async () => {
-  const property = fc.property(fc.array(intents, { minLength: 1, maxLength: 3 }), (story) => {
+  const property = fc.property(fc.array(intents, { minLength: 1, maxLength: 3 }), (scenario) => {
     const harness = Harness.withPeers().meet('b').enter();
     harness.merge(stateOf([], { statusTimes: new Map([['a', 5]]) }));
-    for (const { lag, by, copies, leavesMeanwhile } of story) {
+    for (const { lag, by, copies, leavesMeanwhile } of scenario) {
       harness.advance(3_000);
       harness.clear();
       const [time, startedAt] = [(harness.member('a')?.statusTime ?? 0) - lag, harness.now];
@@ -195,17 +195,17 @@ it('a node refutes a forced leave once, after a probe timeout in which it may st
 });
 
 it.each([
-  { story: ['dead in a cut', 'dead in a cut', 'dead in a cut'], delayed: [1, 2] },
-  { story: ['dead in a cut', 'dead', 'dead in a cut'], delayed: [2] },
-  { story: ['dead in a cut', 'suspect in a cut', 'dead in a cut'], delayed: [2] },
-  { story: ['dead in a cut', 'dead in a cut', 'suspect'], delayed: [1] },
-  { story: ['suspect in a cut', 'dead in a cut'], delayed: [] },
-  { story: ['dead', 'dead', 'dead in a cut'], delayed: [] },
+  { scenario: ['dead in a cut', 'dead in a cut', 'dead in a cut'], delayed: [1, 2] },
+  { scenario: ['dead in a cut', 'dead', 'dead in a cut'], delayed: [2] },
+  { scenario: ['dead in a cut', 'suspect in a cut', 'dead in a cut'], delayed: [2] },
+  { scenario: ['dead in a cut', 'dead in a cut', 'suspect'], delayed: [1] },
+  { scenario: ['suspect in a cut', 'dead in a cut'], delayed: [] },
+  { scenario: ['dead', 'dead', 'dead in a cut'], delayed: [] },
 ])(
   'a node delays its refutation only if it is declared failed in a second cut: %j',
-  ({ story, delayed }) => {
+  ({ scenario, delayed }) => {
     const harness = Harness.withPeers({ suspicionMult: 64 }).meet(...crowd(3));
-    for (const [index, step] of story.entries()) {
+    for (const [index, step] of scenario.entries()) {
       const isCutOff = step.endsWith('in a cut');
       const kind = step.startsWith('dead') ? 'dead' : 'suspect';
       for (const name of isCutOff ? crowd(3) : []) harness.peers.host(name, 'silent');

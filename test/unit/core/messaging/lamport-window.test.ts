@@ -30,11 +30,11 @@ const arrivals = fc.array(
 );
 
 it('a window accepts each recent item once, and drops its oldest times when it holds too many bytes', async () => {
-  const property = fc.property(arrivals, (story) => {
+  const property = fc.property(arrivals, (scenario) => {
     const window = windowOf();
     const accepted = new Map<number, Item[]>();
     let [clock, floor] = [1, 0];
-    for (const { lag, ...item } of story) {
+    for (const { lag, ...item } of scenario) {
       const time = Math.max(0, clock - lag);
       clock = Math.max(clock, time + 1);
       const items = [...(accepted.get(time) ?? []), item];

@@ -20,7 +20,7 @@ afterEach(() => vi.restoreAllMocks());
 const member = (name: string, ip: string, status = 'alive') =>
   ({ name, ip, status, tags: new Map() }) as unknown as Member;
 
-class Scene {
+class Fixture {
   readonly members = new MemberNames([member('a', '10.0.0.0')]);
   readonly resolve = vi.fn<() => readonly ServiceInstance[]>(() => this.instances);
   readonly #zone = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 1 });
@@ -54,28 +54,28 @@ class Scene {
 it.each(['SRV', 'A'])(
   'after a change, an %s query parses no old address, and encodes only what fits',
   (type) => {
-    const scene = new Scene(1_000);
-    scene.ask(type);
-    scene.instances = scene.instances.slice(1);
-    scene.addressesRead = 0;
+    const fixture = new Fixture(1_000);
+    fixture.ask(type);
+    fixture.instances = fixture.instances.slice(1);
+    fixture.addressesRead = 0;
     const encode = vi.spyOn(ResponseWriter.prototype, 'records');
-    const { answers = [] } = scene.ask(type);
+    const { answers = [] } = fixture.ask(type);
     expect(answers.length).toBeGreaterThan(10);
     expect(encode).toHaveBeenCalledTimes(answers.length + 1);
-    expect(scene.addressesRead).toBe(0);
+    expect(fixture.addressesRead).toBe(0);
   },
 );
 
 it.each(['SRV', 'A', 'AAAA'])(
   'an unrelated join or failure costs an %s query no look-up',
   (type) => {
-    const scene = new Scene(100);
+    const fixture = new Fixture(100);
     const cached = vi.spyOn(AnswerCache.prototype, 'set');
     for (const status of ['alive', 'suspect', 'failed', 'alive']) {
-      scene.members.set('b', member('b', '10.9.9.9', status));
-      scene.ask(type);
+      fixture.members.set('b', member('b', '10.9.9.9', status));
+      fixture.ask(type);
     }
-    expect(scene.resolve).toHaveBeenCalledOnce();
+    expect(fixture.resolve).toHaveBeenCalledOnce();
     expect(cached).toHaveBeenCalledOnce();
   },
 );
@@ -86,11 +86,11 @@ it.each([
   ['a zone', 'X', 'consul'],
   ['a protocol', '_X', 'service.consul'],
 ])('after the first query, %s that no instance has costs no pass over them', (_, first, rest) => {
-  const scene = new Scene(0);
+  const fixture = new Fixture(0);
   const get = vi.fn<typeof Reflect.get>(Reflect.get);
-  scene.instances = [new Proxy<ServiceInstance>(instanceAt({ port: 80, tags: ['v1'] }), { get })];
+  fixture.instances = [new Proxy<ServiceInstance>(instanceAt({ port: 80, tags: ['v1'] }), { get })];
   const ask = (absent: string) =>
-    scene.ask('A', first.replace('X', absent), rest.replace('X', absent));
+    fixture.ask('A', first.replace('X', absent), rest.replace('X', absent));
   expect(ask('one')).toMatchObject({ rcode: 'NXDOMAIN' });
   get.mockClear();
   expect(ask('other')).toMatchObject({ rcode: 'NXDOMAIN' });
@@ -98,35 +98,40 @@ it.each([
 });
 
 it('a tag that was missing is found as soon as an instance has it, in any letter case', () => {
-  const scene = new Scene(1);
-  expect(scene.ask('SRV', 'v2.web').answers).toEqual([]);
-  scene.instances = [...scene.instances, instanceAt({ port: 81, tags: ['V2'] })];
-  expect(scene.ask('SRV', 'v2.web').answers).toMatchObject([{ data: { port: 81 } }]);
+  const fixture = new Fixture(1);
+  expect(fixture.ask('SRV', 'v2.web').answers).toEqual([]);
+  fixture.instances = [...fixture.instances, instanceAt({ port: 81, tags: ['V2'] })];
+  expect(fixture.ask('SRV', 'v2.web').answers).toMatchObject([{ data: { port: 81 } }]);
 });
 
 it('an SRV record stops naming a member that has moved away from the address', () => {
-  const scene = new Scene(1);
-  const targets = () => (scene.ask('SRV').answers as SrvAnswer[]).map(({ data }) => data.target);
+  const fixture = new Fixture(1);
+  const targets = () => (fixture.ask('SRV').answers as SrvAnswer[]).map(({ data }) => data.target);
   expect(targets()).toEqual(['a.node.consul']);
-  scene.members.set('a', member('a', '10.9.9.9'));
+  fixture.members.set('a', member('a', '10.9.9.9'));
   expect(targets()).toEqual(['0a000000.addr.consul']);
 });
 
 it('a cached answer has the current address of a host name', () => {
-  const scene = new Scene(1, () => 'b.node.consul');
-  expect(scene.ask('SRV').additionals).toEqual([]);
-  scene.members.set('b', member('b', '10.9.9.9'));
-  expect(scene.ask('SRV').additionals).toMatchObject([{ name: 'b.node.consul', data: '10.9.9.9' }]);
+  const fixture = new Fixture(1, () => 'b.node.consul');
+  expect(fixture.ask('SRV').additionals).toEqual([]);
+  fixture.members.set('b', member('b', '10.9.9.9'));
+  expect(fixture.ask('SRV').additionals).toMatchObject([
+    { name: 'b.node.consul', data: '10.9.9.9' },
+  ]);
 });
 
 it('each response draws its CNAME among the healthiest instances', () => {
-  const scene = new Scene(2, (at) => `host-${at}.test`);
+  const fixture = new Fixture(2, (at) => `host-${at}.test`);
   const suspect = instanceAt({ port: 80, address: 'suspect.test', nodeStatus: 'suspect' });
-  scene.instances = [...scene.instances, suspect];
-  const answers = Array.from({ length: 60 }, () => scene.ask('A').answers as StringAnswer[]).flat();
+  fixture.instances = [...fixture.instances, suspect];
+  const answers = Array.from(
+    { length: 60 },
+    () => fixture.ask('A').answers as StringAnswer[],
+  ).flat();
   expect(answers).toHaveLength(60);
   expect(new Set(answers.map(({ data }) => data))).toEqual(new Set(['host-0.test', 'host-1.test']));
-  expect(scene.resolve).toHaveBeenCalledOnce();
+  expect(fixture.resolve).toHaveBeenCalledOnce();
 });
 
 it.each([
@@ -135,10 +140,10 @@ it.each([
 ])(
   'the cache holds %i answers of %i instances, and then drops only the oldest',
   (answers, size) => {
-    const scene = new Scene(size);
-    for (let at = 0; at <= answers; at += 1) scene.ask('AAAA', `s${at}`);
+    const fixture = new Fixture(size);
+    for (let at = 0; at <= answers; at += 1) fixture.ask('AAAA', `s${at}`);
     const cached = vi.spyOn(AnswerCache.prototype, 'set');
-    for (const service of ['s1', 's0']) scene.ask('AAAA', service);
+    for (const service of ['s1', 's0']) fixture.ask('AAAA', service);
     expect(cached.mock.calls.map(([key]) => key)).toEqual(['28 s0.service.consul']);
   },
 );

@@ -14,7 +14,7 @@ import {
   withoutOwnSecrets,
   withoutSecrets,
 } from '../../../../src/system/secrets/secrets.ts';
-import { resolve } from '../../agent/config/resolve-stage.ts';
+import { resolve } from '../../agent/config/resolve-fixture.ts';
 
 /** All that a logger could print of the error, with its details and causes. */
 function thrownBy(run: () => unknown): string {

@@ -67,7 +67,7 @@ function member(name: string, epoch: number | undefined, change: Partial<Member>
 }
 
 /** An owner in epoch 100 and an observer in epoch 200, each with a checker. */
-function scene() {
+function fixture() {
   const history = new CatalogueHistory();
   const node = (name: string, epoch: number) => {
     const catalogue = new FakeCatalogue(name, epoch);
@@ -109,7 +109,7 @@ function scene() {
 
 describe('a replica', () => {
   it('may show any state that the owner had, in rising order', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     offers(100, 3, entry('a', 1), entry('b', 2), entry('c', 3));
     offers(100, 4, entry('b', 2), entry('c', 3));
@@ -119,7 +119,7 @@ describe('a replica', () => {
   });
 
   it('may not go back', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     offers(100, 2);
     expect(shows(100, 2)).toBe(undefined);
@@ -127,7 +127,7 @@ describe('a replica', () => {
   });
 
   it('may not go back to an earlier epoch', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     offers(300, 0);
     expect(shows(300, 0)).toBe(undefined);
@@ -135,21 +135,21 @@ describe('a replica', () => {
   });
 
   it('may not show what the owner had deleted by then', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 2, entry('a', 1), entry('b', 2));
     offers(100, 3, entry('b', 2));
     expect(shows(100, 3, entry('a', 1), entry('b', 2))).toMatch(/its owner had \{b@2\}/);
   });
 
   it('may not mix two states, or show a state that the owner never had', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     offers(100, 3, entry('a', 1), entry('b', 2), entry('c', 3));
     expect(shows(100, 2, entry('a', 1), entry('b', 2))).toMatch(/where its owner never was/);
   });
 
   it('may not show other bytes than the owner set', () => {
-    const { offers, shows } = scene();
+    const { offers, shows } = fixture();
     offers(100, 1, entry('a', 1, 'new'));
     expect(shows(100, 1, entry('a', 1, 'old'))).toMatch(/its owner had/);
   });
@@ -163,7 +163,7 @@ describe('a replica', () => {
       [member('owner', 300), /at epoch 100, but its tag says 300/],
     ];
     for (const [changed, problem] of changes) {
-      const { observer, offers, shows } = scene();
+      const { observer, offers, shows } = fixture();
       offers(100, 1, entry('a', 1));
       expect(shows(100, 1, entry('a', 1))).toBe(undefined);
       if (changed === undefined) observer.members.delete('owner');
@@ -174,7 +174,7 @@ describe('a replica', () => {
   });
 
   it('is kept as long as its owner is a member, failed or not', () => {
-    const { observer, offers, shows } = scene();
+    const { observer, offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     shows(100, 1, entry('a', 1));
     const failed = { memberState: 'failed', status: 'failed' } as const;
@@ -187,7 +187,7 @@ describe('a replica', () => {
   });
 
   it('may be dropped when its owner has left, and begin again', () => {
-    const { observer, offers, shows } = scene();
+    const { observer, offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     shows(100, 1, entry('a', 1));
     observer.members.delete('owner');
@@ -198,7 +198,7 @@ describe('a replica', () => {
   });
 
   it('may not be older than before its owner left, on a node that still remembers the owner', () => {
-    const { observer, offers, shows } = scene();
+    const { observer, offers, shows } = fixture();
     offers(100, 1, entry('a', 1));
     offers(100, 2);
     shows(100, 2);
@@ -213,7 +213,7 @@ describe('a replica', () => {
 
   it('changes and disappears only with a notification', () => {
     for (const isDropped of [false, true]) {
-      const { observer, offers, shows } = scene();
+      const { observer, offers, shows } = fixture();
       offers(100, 1, entry('a', 1));
       offers(100, 2, entry('a', 2, 'new'));
       shows(100, 1, entry('a', 1));
@@ -225,7 +225,7 @@ describe('a replica', () => {
   });
 
   it('of an owner without services may come and go without a notification', () => {
-    const { observer } = scene();
+    const { observer } = fixture();
     observer.catalogue.set('owner', 100, 0);
     observer.checker.stepped([]);
     observer.catalogue.owners.delete('owner');
@@ -236,7 +236,7 @@ describe('a replica', () => {
 
 describe('what an owner offers', () => {
   it('must match its registrations, applied one or several at a time', () => {
-    const { owner } = scene();
+    const { owner } = fixture();
     const { catalogue, checker } = owner;
     for (const [command, id] of ['a', 'b', 'c'].entries()) {
       checker.asked(command, [{ id, body: bytes(id) }]);
@@ -250,7 +250,7 @@ describe('what an owner offers', () => {
   });
 
   it('includes no refused service, and no service that was not registered', () => {
-    const { owner } = scene();
+    const { owner } = fixture();
     const { catalogue, checker } = owner;
     checker.asked(1, [{ id: 'a', body: bytes('a') }]);
     checker.refused(1);
@@ -261,7 +261,7 @@ describe('what an owner offers', () => {
   });
 
   it('may not have two contents at one version', () => {
-    const { owner } = scene();
+    const { owner } = fixture();
     const { catalogue, checker } = owner;
     checker.asked(1, [{ id: 'a', body: bytes('a') }]);
     catalogue.set('owner', 100, 1, entry('a', 1));
@@ -273,7 +273,7 @@ describe('what an owner offers', () => {
   });
 
   it('is in the epoch that its tag names', () => {
-    const { owner } = scene();
+    const { owner } = fixture();
     owner.catalogue.set('owner', 150, 0);
     owner.checker.stepped(['owner']);
     expect(owner.checker.problem).toMatch(/at epoch 150, but its tag says 100/);

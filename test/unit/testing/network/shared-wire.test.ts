@@ -6,7 +6,7 @@ import { createSimulation } from '../../../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../../../src/testing/index.ts';
 
 /** Has something of everything: joins, loss, doubles, a crash, tags, a leave, a partition. */
-function story(options: SimulationOptions): Simulation {
+function simulate(options: SimulationOptions): Simulation {
   const sim = createSimulation({ nodes: 34, checks: 'sampled', ...options });
   sim.runUntilConverged();
   sim.faults.network({ lossRate: 0.2, duplicateRate: 0.1, reorderRate: 0.1 });
@@ -33,8 +33,8 @@ describe('packets that are handed over without their bytes', () => {
     'give the same trace and traffic as encoded packets (seed %i)',
     { timeout: 60_000 },
     (seed) => {
-      const asBytes = story({ seed, bytes: true });
-      const shared = story({ seed, bytes: false });
+      const asBytes = simulate({ seed, bytes: true });
+      const shared = simulate({ seed, bytes: false });
       expect(shared.traceHash()).toBe(asBytes.traceHash());
       expect(shared.traffic).toEqual(asBytes.traffic);
     },

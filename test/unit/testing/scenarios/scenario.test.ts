@@ -9,7 +9,7 @@ const boot: Operation[] = [
 
 function failureOf(operations: readonly Operation[]): string {
   try {
-    runScenario({ title: 'a story', operations: [...boot, ...operations] }, { seed: 99 });
+    runScenario({ title: 'a scenario', operations: [...boot, ...operations] }, { seed: 99 });
   } catch (error) {
     return String(error);
   }
@@ -28,7 +28,7 @@ describe('a scenario that does not meet its expectation', () => {
     ]);
     expect(failure).toContain('expected n2 left at n1, which did not come true within 20000 ms');
     expect(failure).toContain('seed of the simulation: 99');
-    expect(failure).toContain('# a story\n   1  start 4 nodes');
+    expect(failure).toContain('# a scenario\n   1  start 4 nodes');
     expect(failure).toMatch(/last events:\n +\d+\.\d{3} {2}n/);
   });
 

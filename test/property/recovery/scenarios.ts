@@ -1,5 +1,5 @@
 /**
- * Draws stories of ordinary faults. Each story uses only some kinds of faults, because a few kinds that repeat reach
+ * Draws scenarios of ordinary faults. Each scenario uses only some kinds of faults, because a few kinds that repeat reach
  * states that a mix of all kinds misses (Groce and others, "Swarm Testing", ISSTA 2012).
  */
 
@@ -38,7 +38,7 @@ export interface Step {
   readonly thenMs: number;
 }
 
-/** What a fleet has lived through before its story begins. */
+/** What a fleet has lived through before its scenario begins. */
 export interface Past {
   /** The number of pods that have come and gone. */
   readonly departed: number;
@@ -51,7 +51,7 @@ export interface Past {
   readonly isMoved: boolean;
 }
 
-export interface Story {
+export interface Scenario {
   readonly past?: Past | undefined;
   readonly seed: number;
   readonly nodes: number;
@@ -78,7 +78,7 @@ const swarm = fc.record({
   returns: fc.subarray([...returns], { minLength: 1, maxLength: 3 }),
 });
 
-/** A step holds indexes into the story's kinds, so that fast-check can shrink the steps and the kinds separately. */
+/** A step holds indexes into the scenario's kinds, so that fast-check can shrink the steps and the kinds separately. */
 const step = fc.record({
   kind: fc.nat(59),
   back: fc.nat(5),
@@ -100,7 +100,7 @@ const pasts: fc.Arbitrary<Past> = fc.record({
   isMoved: fc.boolean(),
 });
 
-export const stories: fc.Arbitrary<Story> = fc
+export const scenarios: fc.Arbitrary<Scenario> = fc
   .record({
     seed: fc.noShrink(fc.nat(2 ** 31 - 1)),
     nodes: fc.noBias(sizes),
@@ -113,7 +113,7 @@ export const stories: fc.Arbitrary<Story> = fc
       { weight: 4, arbitrary: fc.constant('none' as const) },
       fc.constantFrom('gateways', 'half-connected'),
     ),
-    // A past takes several times as long to simulate as the rest of a story. So few have one, and only small fleets.
+    // A past takes several times as long to simulate as the rest of a scenario. So few have one, and only small fleets.
     past: fc.oneof({ weight: 19, arbitrary: fc.constant(undefined) }, pasts),
   })
   .map(({ swarm: chosen, steps, ...setUp }) => ({

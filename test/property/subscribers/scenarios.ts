@@ -1,4 +1,4 @@
-/** Stories in which two members restart, move and change, while programs subscribe in every way. */
+/** Scenarios in which two members restart, move and change, while programs subscribe in every way. */
 
 import * as fc from 'fast-check';
 
@@ -44,7 +44,7 @@ export interface Step {
   readonly nextSource: Witness | undefined;
 }
 
-export interface Story {
+export interface Scenario {
   readonly seed: number;
   /** Whether a proxy takes all TCP connections. */
   readonly isProxied: boolean;
@@ -85,7 +85,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   nextSource: sometimes(fc.constantFrom(...witnesses)),
 });
 
-export const stories: fc.Arbitrary<Story> = fc.record({
+export const scenarios: fc.Arbitrary<Scenario> = fc.record({
   seed: fc.integer({ min: 1, max: 1_000_000 }),
   isProxied: fc.boolean(),
   steps: fc.array(step, { minLength: 1, maxLength: 8, size: 'max' }),

@@ -1,4 +1,4 @@
-/** Where registries meet on Consul, etcd and ZooKeeper. Each world reaches its server through a gate of its own. */
+/** Where registries meet on Consul, etcd and ZooKeeper. Each fixture reaches its server through a gate of its own. */
 
 import { connectConsul } from 'folkmoot/consul';
 import { connectEtcd } from 'folkmoot/etcd';
@@ -10,7 +10,7 @@ import { consulToken } from './consul-server.ts';
 import type { ConsulApi } from './consul-server.ts';
 import { etcdLogin } from './etcd-server.ts';
 import type { EtcdServer } from './etcd-server.ts';
-import type { World } from '../contracts/registry-contract.ts';
+import type { RegistryFixture } from '../contracts/registry-contract.ts';
 import { TcpGate } from '../network/tcp-gate.ts';
 import type { ZooKeeperServer } from './zookeeper-server.ts';
 
@@ -19,29 +19,29 @@ const tls = { ca: certificates.ca };
 export const etcdAccess = { ...etcdLogin, tls };
 export const zooKeeperAccess = { user: 'registry', password: 'of services', tls };
 
-/** A world with a server. Disposing of it ends that server. */
-export type ServerWorld = Required<World> & { readonly gate: TcpGate };
+/** A fixture with a server. Disposing of it ends that server. */
+export type StoreFixture = Required<RegistryFixture> & { readonly gate: TcpGate };
 
-export async function consulWorld(
+export async function consulFixture(
   consul: ConsulApi & Server,
   token = consulToken,
-): Promise<ServerWorld> {
+): Promise<StoreFixture> {
   const gate = await TcpGate.inFrontOf(consul.port);
   const options = { url: `http://127.0.0.1:${gate.port}`, token };
-  return worldOf(consul, gate, { module: 'folkmoot/consul', connect: connectConsul, options });
+  return fixtureOf(consul, gate, { module: 'folkmoot/consul', connect: connectConsul, options });
 }
 
-export async function etcdWorld(etcd: EtcdServer): Promise<ServerWorld> {
+export async function etcdFixture(etcd: EtcdServer): Promise<StoreFixture> {
   const gate = await TcpGate.inFrontOf(etcd.port);
   const options = { url: `https://127.0.0.1:${gate.port}`, ...etcdAccess };
-  return worldOf(etcd, gate, { module: 'folkmoot/etcd', connect: connectEtcd, options });
+  return fixtureOf(etcd, gate, { module: 'folkmoot/etcd', connect: connectEtcd, options });
 }
 
-export async function zooKeeperWorld(zooKeeper: ZooKeeperServer): Promise<ServerWorld> {
+export async function zooKeeperFixture(zooKeeper: ZooKeeperServer): Promise<StoreFixture> {
   const gate = await TcpGate.inFrontOf(zooKeeper.tlsPort);
   const options = { servers: `127.0.0.1:${gate.port}`, ...zooKeeperAccess };
   const client = { module: 'folkmoot/zookeeper', connect: connectZooKeeper, options };
-  return worldOf(zooKeeper, gate, client);
+  return fixtureOf(zooKeeper, gate, client);
 }
 
 interface Server extends AsyncDisposable {
@@ -55,7 +55,7 @@ interface Client {
   readonly options: object;
 }
 
-function worldOf(server: Server, gate: TcpGate, client: Client): ServerWorld {
+function fixtureOf(server: Server, gate: TcpGate, client: Client): StoreFixture {
   const { module, connect } = client;
   const options = { ...client.options, ttlMs: 2_000 };
   return {

@@ -1,4 +1,4 @@
-/** What the scenes share: their options, their clean-up, and clients that keep working until the power goes. */
+/** What the scenarios share: their options, their clean-up, and clients that keep working until the power goes. */
 
 import { Resources } from '../../support/processes/resources.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -14,7 +14,7 @@ export interface Play {
 export const patience = { deadlineMs: 120_000 };
 
 /** Does what `await using` does, which the loader of the stress scenarios cannot compile. */
-export async function withCrew<T>(use: (resources: Resources) => Promise<T>): Promise<T> {
+export async function withResources<T>(use: (resources: Resources) => Promise<T>): Promise<T> {
   const resources = new Resources();
   try {
     return await use(resources);

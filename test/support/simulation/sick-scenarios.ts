@@ -1,4 +1,4 @@
-/** Stories in which fewer than a third of the machines have bad links or pause, and the others have no fault at all. */
+/** Scenarios in which fewer than a third of the machines have bad links or pause, and the others have no fault at all. */
 
 import * as fc from 'fast-check';
 import { seededRandom, shuffle } from '../../../src/utils/random.ts';
@@ -37,14 +37,14 @@ const phase = fc.record({
 type ValueOf<T> = T extends fc.Arbitrary<infer Value> ? Value : never;
 type Fault = ValueOf<typeof fault>;
 
-export interface SickStory {
+export interface SickScenario {
   readonly seed: number;
   readonly nodes: number;
   readonly sick: number;
   readonly phases: readonly ValueOf<typeof phase>[];
 }
 
-export function sickStories(nodes: { min: number; max: number }): fc.Arbitrary<SickStory> {
+export function sickScenarios(nodes: { min: number; max: number }): fc.Arbitrary<SickScenario> {
   return fc
     .record({
       seed: fc.nat(),
@@ -52,7 +52,10 @@ export function sickStories(nodes: { min: number; max: number }): fc.Arbitrary<S
       sick: share,
       phases: fc.array(phase, { minLength: 1, maxLength: 3 }),
     })
-    .map((story) => ({ ...story, sick: Math.ceil(story.sick * (Math.ceil(story.nodes / 3) - 1)) }));
+    .map((scenario) => ({
+      ...scenario,
+      sick: Math.ceil(scenario.sick * (Math.ceil(scenario.nodes / 3) - 1)),
+    }));
 }
 
 export interface Outcome {
@@ -62,14 +65,14 @@ export interface Outcome {
   readonly sickFailures: number;
 }
 
-/** Runs a story, repairs the faults, and throws unless all members converge. */
-export function tellSickStory(story: SickStory, options: SimulationOptions = {}): Outcome {
-  const { seed, nodes, phases } = story;
+/** Runs a scenario, repairs the faults, and throws unless all members converge. */
+export function playSickScenario(scenario: SickScenario, options: SimulationOptions = {}): Outcome {
+  const { seed, nodes, phases } = scenario;
   const simulation = createSimulation({ seed, checks: 'sampled', trace: 'off', ...options });
   simulation.startSettled(nodes);
   const random = seededRandom(seed);
   const ids = shuffle([...simulation.nodes.keys()], random);
-  const machines = { sick: ids.slice(0, story.sick), healthy: ids.slice(story.sick), random };
+  const machines = { sick: ids.slice(0, scenario.sick), healthy: ids.slice(scenario.sick), random };
   const outcome = { falseFailures: [] as string[], sickFailures: 0 };
   for (const id of machines.healthy) {
     simulation.node(id).onEvent(({ kind, name, time }) => {

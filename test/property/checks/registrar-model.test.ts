@@ -41,10 +41,10 @@ const step = fc.oneof(
 class Engine {
   readonly taken = new Map<string, string>();
   refuses = false;
-  readonly #stage: RegistrarFixture;
+  readonly #fixture: RegistrarFixture;
 
   constructor(fixture: RegistrarFixture, lateMs: number) {
-    this.#stage = fixture;
+    this.#fixture = fixture;
     fixture.answers = (which) => {
       const text = fixture.texts.at(-1) ?? '';
       const isGone = text.endsWith(': gone');
@@ -61,7 +61,7 @@ class Engine {
   async held(): Promise<Map<string, string>> {
     const held = new Map<string, string>();
     for (const one of ids) {
-      const reply = await this.#stage.registrar.request({ kind: 'outputs', id: one });
+      const reply = await this.#fixture.registrar.request({ kind: 'outputs', id: one });
       if (!reply.ok) continue;
       held.set(one, reply.outputs.map(({ name, status }) => `${name}=${status}`).join(' '));
     }

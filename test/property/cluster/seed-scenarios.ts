@@ -1,4 +1,4 @@
-/** Stories of servers that know nothing of each other but one source of seeds, which is not to be trusted. */
+/** Scenarios of servers that know nothing of each other but one source of seeds, which is not to be trusted. */
 
 import * as fc from 'fast-check';
 import { seededRandom } from '../../../src/utils/random.ts';
@@ -17,7 +17,7 @@ export interface SeedStep {
   readonly thenMs: number;
 }
 
-export interface SeedStory {
+export interface SeedScenario {
   readonly seed: number;
   readonly nodes: number;
   readonly steps: readonly SeedStep[];
@@ -26,7 +26,7 @@ export interface SeedStory {
 /** Two intervals between look-ups, and a timeout of one that hangs. */
 const healedWithinMs = 180_000;
 
-export function seedStories(nodes: { min: number; max: number }): fc.Arbitrary<SeedStory> {
+export function seedScenarios(nodes: { min: number; max: number }): fc.Arbitrary<SeedScenario> {
   const step = fc.record({
     kind: fc.constantFrom('start', 'start', 'start', 'stop', 'crash', 'cut', 'heal', ...answers),
     first: fc.nat(nodes.max),
@@ -41,10 +41,10 @@ export function seedStories(nodes: { min: number; max: number }): fc.Arbitrary<S
 }
 
 /**
- * Tells the story, then ends its faults, starts what is down, and waits until all are one cluster and ready.
+ * Tells the scenario, then ends its faults, starts what is down, and waits until all are one cluster and ready.
  * Resolves to the cluster, and the virtual ms that this took.
  */
-export async function tellSeedStory({ seed, nodes, steps }: SeedStory) {
+export async function playSeedScenario({ seed, nodes, steps }: SeedScenario) {
   const random = seededRandom(seed);
   const all = Array.from({ length: nodes }, (_, at) => `10.0.${(at + 1) >> 8}.${(at + 1) & 0xff}`);
   let answer: Answer = 'none';

@@ -29,7 +29,7 @@ export const boot = (count: number): Operation[] => [
   converged(minuteMs),
 ];
 
-export function story(title: string, operations: readonly Operation[]): Scenario {
+export function scenarioOf(title: string, operations: readonly Operation[]): Scenario {
   return { title, operations };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tells a story, and then requires that its harm ends. This follows the liveness mode of TigerBeetle's simulator: draw
+ * Plays a scenario, and then requires that its harm ends. This follows the liveness mode of TigerBeetle's simulator: draw
  * faults, end them, and give the cluster a fixed time to recover.
  */
 
@@ -9,7 +9,7 @@ import { Fleet } from './fleet.ts';
 import type { App } from './fleet.ts';
 import { checkRest, conductOf, liveThrough } from './past.ts';
 import type { Conduct } from './past.ts';
-import type { Past, Story } from './stories.ts';
+import type { Past, Scenario } from './scenarios.ts';
 import { flawOf, groupsOf, ownersAt } from './whole.ts';
 
 const minuteMs = 60_000;
@@ -23,7 +23,7 @@ export const wholeWithinMs = {
 
 /**
  * Without a running seed, the only way back can be Serf's reconnect, which tries a random failed member every 30 s. So
- * the time grows by this much for each server that the story has used.
+ * the time grows by this much for each server that the scenario has used.
  */
 const reconnectMsPerServer = 10 * minuteMs;
 
@@ -43,24 +43,24 @@ export interface Outcome {
 }
 
 /** Rejects with a `SimulationError` if the cluster does not recover. */
-export async function tellStory(story: Story): Promise<Outcome> {
-  const fleet = await Fleet.start(story);
+export async function playScenario(scenario: Scenario): Promise<Outcome> {
+  const fleet = await Fleet.start(scenario);
   const { cluster } = fleet;
   const faults = new Faults(fleet);
   await untilOne(fleet, 0);
-  if (story.past !== undefined) await compareWithFresh(fleet, story.past);
-  await cluster.run(story.seed % 10_000);
+  if (scenario.past !== undefined) await compareWithFresh(fleet, scenario.past);
+  await cluster.run(scenario.seed % 10_000);
   await faults.play();
   const running = fleet.names.filter((name) => fleet.isMember(name));
   await cluster.until(() => running.every((name) => cluster.apps.has(name)));
   const groups = groupsOf(fleet, faults);
   const tookMs = await untilWhole(fleet, groups);
-  const events = story.steps.every(({ kind }) => lossless.has(kind))
+  const events = scenario.steps.every(({ kind }) => lossless.has(kind))
     ? checkEvents(fleet, faults)
     : 0;
   const [largest = []] = groups().toSorted((a, b) => b.length - a.length);
   await checkCalls(fleet, largest.slice(0, 2), largest);
-  const hadFirewall = story.firewall !== 'none' && largest.length >= 4;
+  const hadFirewall = scenario.firewall !== 'none' && largest.length >= 4;
   if (hadFirewall) {
     await checkFirewall(fleet, largest);
     await untilWhole(fleet, groups);
@@ -72,18 +72,18 @@ export async function tellStory(story: Story): Promise<Outcome> {
 
 /** Ages a fleet, and requires that it then behaves like one with the same servers and no departed members. */
 async function compareWithFresh(fleet: Fleet, past: Past): Promise<void> {
-  const twin = await Fleet.start(fleet.story);
+  const twin = await Fleet.start(fleet.scenario);
   await untilOne(twin, 0);
   const fresh = await conductAfter(twin, { ...past, departed: 0 });
   for (const name of twin.apps.keys()) twin.cluster.crash(name);
   const old = await conductAfter(fleet, past);
-  const { cluster, story } = fleet;
+  const { cluster, scenario } = fleet;
   if (old.choices !== fresh.choices) cluster.fail('the old fleet chooses other instances');
   // Chance decides whether news takes a few rounds of gossip more, or waits for a digest or two.
   const roundsMore = { join: 5, service: 25, failure: 5 };
   for (const what of ['join', 'service', 'failure'] as const) {
     const lateMs = Math.round(old.tookMs[what] - fresh.tookMs[what]);
-    if (lateMs > roundsMore[what] * profiles[story.profile].gossipIntervalMs) {
+    if (lateMs > roundsMore[what] * profiles[scenario.profile].gossipIntervalMs) {
       cluster.fail(`the old fleet knows of a ${what} ${lateMs} ms later than a fresh one`);
     }
   }
@@ -100,16 +100,16 @@ function untilOne(fleet: Fleet, forMs: number): Promise<number> {
   return untilWhole(fleet, () => [[...fleet.apps.values()]], forMs);
 }
 
-function hasSeed({ story }: Fleet, running: readonly string[]): boolean {
-  return story.seeds === 'all' || (story.seeds === 'one' && running.includes('n1'));
+function hasSeed({ scenario }: Fleet, running: readonly string[]): boolean {
+  return scenario.seeds === 'all' || (scenario.seeds === 'one' && running.includes('n1'));
 }
 
 /** Lets time pass until each group is whole, and stays so. Resolves to the virtual ms until it became whole. */
 async function untilWhole(fleet: Fleet, groups: () => readonly App[][], forMs = steadyMs) {
-  const { cluster, story } = fleet;
+  const { cluster, scenario } = fleet;
   const began = cluster.now;
   const servers = hasSeed(fleet, [...cluster.apps.keys()]) ? 0 : fleet.names.length;
-  const withinMs = wholeWithinMs[story.profile] + servers * reconnectMsPerServer;
+  const withinMs = wholeWithinMs[scenario.profile] + servers * reconnectMsPerServer;
   let wholeAt: number | undefined;
   for (;;) {
     let flaw: string | undefined;
@@ -164,9 +164,9 @@ async function checkCalls(fleet: Fleet, callers: readonly App[], servers: readon
  * reaches only one other.
  */
 async function checkFirewall(fleet: Fleet, group: readonly App[]): Promise<void> {
-  const { cluster, story } = fleet;
+  const { cluster, scenario } = fleet;
   const namesOf = (apps: readonly App[]): string[] => apps.map(({ node }) => node.name);
-  const hasGateways = story.firewall === 'gateways';
+  const hasGateways = scenario.firewall === 'gateways';
   const healthy = group.slice(0, hasGateways ? Math.max(2, group.length / 4) : -1);
   const sick = group.slice(healthy.length);
   cluster.faults.partition(namesOf(sick), namesOf(hasGateways ? sick : healthy.slice(1)));

@@ -12,7 +12,7 @@ import { KeptLog } from '../../support/agents/handler-events.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 
 /** Handlers, what they log and count, and a directory in which their scripts write. */
-export class Stage implements AsyncDisposable {
+export class Setup implements AsyncDisposable {
   readonly log = new KeptLog();
   readonly counts = new Map<string, number>();
   readonly samples: [string, number][] = [];
@@ -61,15 +61,15 @@ export class Stage implements AsyncDisposable {
   }
 }
 
-export async function stage(
+export async function setUp(
   specs: readonly string[],
   options: Partial<EventHandlersOptions> = {},
   limits: Partial<HandlerLimits> = {},
-): Promise<Stage> {
-  return new Stage(makeFolder(), specs, options, limits);
+): Promise<Setup> {
+  return new Setup(makeFolder(), specs, options, limits);
 }
 
-export async function expectLogged(on: Stage, line: string | RegExp): Promise<void> {
+export async function expectLogged(on: Setup, line: string | RegExp): Promise<void> {
   const isMeant = (one: string): boolean =>
     typeof line === 'string' ? one === line : line.test(one);
   await waitFor(() => on.log.lines.some(isMeant), { describe: `the log has ${line}`, everyMs: 10 });

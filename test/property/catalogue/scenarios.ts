@@ -1,12 +1,12 @@
-/** What may happen to a cluster whose nodes offer services, as stories that fast-check draws and shrinks. */
+/** What may happen to a cluster whose nodes offer services, as scenarios that fast-check draws and shrinks. */
 
 import * as fc from 'fast-check';
 import { createSimulation } from '../../../src/testing/index.ts';
 import { ScenarioRun } from '../../../src/testing/scenarios/scenario.ts';
 import type { Operation, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 import { waits } from '../../support/runner/waits.ts';
-import { canHappen, isAlive, stories, tell } from '../cluster/stories.ts';
-import type { Cluster, Story } from '../cluster/stories.ts';
+import { canHappen, isAlive, scenarios, playScenario } from '../cluster/scenarios.ts';
+import type { Cluster, Scenario } from '../cluster/scenarios.ts';
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const id = fc.constantFrom(...ids);
@@ -126,18 +126,18 @@ const changes = [run, run, register, register, deregister].map(one);
 const bounds = { maxLength: 40, size: 'max' } as const;
 
 /** Anything at all; half of it are changes of services and time for them to travel. */
-export const anything = stories(
+export const anything = scenarios(
   [...changes, restart, one(down), one(up), ...mishaps.map(one)],
   bounds,
 );
 
 /** Only restarts of all kinds, wrong clocks, and changes. */
-export const restarts = stories([...changes, restart, one(down), one(up)], bounds);
+export const restarts = scenarios([...changes, restart, one(down), one(up)], bounds);
 
 const opening = fc.record({ kind: fc.constant('open-registry' as const), node: id });
 
 /** Registries are opened in the midst of it; until then a node takes no part. */
-export const openings = stories(
+export const openings = scenarios(
   [...changes, one(opening), one(opening), restart, ...mishaps.map(one)],
   bounds,
 );
@@ -148,8 +148,8 @@ function canHappenHere(simulation: Simulation, operation: Operation): boolean {
   return canHappen(simulation, operation);
 }
 
-export function tellWithServices(cluster: Cluster, story: Story): void {
-  tell(cluster, story, canHappenHere);
+export function playWithServices(cluster: Cluster, scenario: Scenario): void {
+  playScenario(cluster, scenario, canHappenHere);
 }
 
 /** Five nodes that have found each other, some with services. */

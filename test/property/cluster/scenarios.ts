@@ -1,4 +1,4 @@
-/** What may happen to a cluster, as stories that fast-check draws, shrinks and prints. */
+/** What may happen to a cluster, as scenarios that fast-check draws, shrinks and prints. */
 
 import * as fc from 'fast-check';
 import { createSimulation } from '../../../src/testing/index.ts';
@@ -15,17 +15,17 @@ export interface Cluster {
 }
 
 /** What happens to one cluster, step after step; the operations of a step belong together. */
-export interface Story {
+export interface Scenario {
   /** That of the simulation. */
   readonly seed: number;
   readonly steps: readonly (readonly Operation[])[];
 }
 
-/** Stories of such steps. Plain data, so that seed and path draw the same one again. */
-export function stories(
+/** Scenarios of such steps. Plain data, so that seed and path draw the same one again. */
+export function scenarios(
   steps: readonly fc.Arbitrary<readonly Operation[]>[],
   constraints: fc.ArrayConstraints,
-): fc.Arbitrary<Story> {
+): fc.Arbitrary<Scenario> {
   const seed = fc.nat(0xffff);
   return fc.record({ seed, steps: fc.array(fc.oneof(...steps), constraints) }).map((drawn) => {
     const lines = drawn.steps.flat().map((operation) => `  ${formatOperation(operation)}`);
@@ -34,8 +34,8 @@ export function stories(
   });
 }
 
-/** Makes a story happen. Whatever makes no sense when its turn comes is left out: nobody crashes twice. */
-export function tell(cluster: Cluster, { steps }: Story, makesSense = canHappen): void {
+/** Makes a scenario happen. Whatever makes no sense when its turn comes is left out: nobody crashes twice. */
+export function playScenario(cluster: Cluster, { steps }: Scenario, makesSense = canHappen): void {
   const { simulation, run, lonely } = cluster;
   for (const [first, ...rest] of steps) {
     if (first === undefined || !makesSense(simulation, first)) continue;
@@ -64,7 +64,7 @@ export function canHappen(simulation: Simulation, operation: Operation): boolean
     case 'set-tags':
       return isAlive(simulation, operation.node);
     case 'force-leave':
-      // Of a live member only where it hears of it for certain: see the scenarios. If it does not,
+      // Of a live member only where it hears of it for certain: see test/sim/membership. If it does not,
       // nobody tells it again (Serf's way), and it stays leaving in the others' views.
       return isAlive(simulation, operation.node);
     case 'open-registry':
@@ -122,7 +122,7 @@ const intents: fc.Arbitrary<Operation>[] = [
   fc.record({ kind: fc.constant('crash' as const), nodes: id.map((node) => [node]) }),
 ];
 
-/** What the world does. */
+/** What happens to the cluster from outside. */
 const mishaps: fc.Arbitrary<Operation>[] = [
   fc.record({
     kind: fc.constant('crash' as const),
@@ -162,10 +162,10 @@ const bounds = { maxLength: 25 };
 const single = (operation: fc.Arbitrary<Operation>) => operation.map((each) => [each]);
 
 /** Anything at all. */
-export const anything = stories([run, run, ...intents, ...mishaps].map(single), bounds);
+export const anything = scenarios([run, run, ...intents, ...mishaps].map(single), bounds);
 
 /** Only what ends in intents, and time for them to spread or not. */
-export const conflicts = stories([run, run, ...intents].map(single), bounds);
+export const conflicts = scenarios([run, run, ...intents].map(single), bounds);
 
 /** A failed member is reached for every 30 s, and that only with some probability. */
 const boundMs = 10 * 60_000;

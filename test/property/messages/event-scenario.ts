@@ -1,4 +1,4 @@
-/** What may happen to a cluster whose nodes send user events, as a story that fast-check draws and prints. */
+/** What may happen to a cluster whose nodes send user events, as a scenario that fast-check draws and prints. */
 
 import * as fc from 'fast-check';
 import { waits } from '../../support/runner/waits.ts';
@@ -27,14 +27,14 @@ export type Step =
       readonly memory: 'checkpoint' | 'none';
     };
 
-export interface Story {
+export interface Scenario {
   readonly seed: number;
   readonly nodes: number;
   readonly eventSlots: number;
   readonly steps: readonly Step[];
 }
 
-/** Nodes that may join in the course of a story. */
+/** Nodes that may join in the course of a scenario. */
 const joinersMax = 3;
 
 const index = fc.nat(7 + joinersMax);
@@ -94,8 +94,8 @@ const step = fc.oneof(
   },
 );
 
-/** Any story. `eventSlots` is small at times, so that events grow too old. */
-export const story: fc.Arbitrary<Story> = fc
+/** Any scenario. `eventSlots` is small at times, so that events grow too old. */
+export const scenario: fc.Arbitrary<Scenario> = fc
   .record({
     seed: fc.nat(0xffff),
     nodes: fc.integer({ min: 3, max: 8 }),
@@ -124,8 +124,8 @@ export const story: fc.Arbitrary<Story> = fc
     return printed({ ...rest, steps: told });
   });
 
-/** Makes a story print as one. */
-function printed(drawn: Story): Story {
+/** Makes a scenario print as one. */
+function printed(drawn: Scenario): Scenario {
   const { seed, nodes, eventSlots, steps } = drawn;
   const head = `seed ${seed}: ${nodes} nodes, a window of ${eventSlots} times`;
   const text = [head, ...steps.map((each) => `  ${format(each)}`)].join('\n');

@@ -1,4 +1,4 @@
-/** Plays a story in the simulator, and then compares each consumer's list with its source's. */
+/** Plays a scenario in the simulator, and then compares each consumer's list with its source's. */
 
 import { expect } from 'vitest';
 
@@ -26,8 +26,8 @@ import {
 import type { Consumer, List } from './consumers.ts';
 import { storedMachines } from './stored-machine.ts';
 import type { StoredMachine } from './stored-machine.ts';
-import { subjects, witnesses } from './stories.ts';
-import type { Change, Ending, Restart, Step, Story, Subject, Witness } from './stories.ts';
+import { subjects, witnesses } from './scenarios.ts';
+import type { Change, Ending, Restart, Step, Scenario, Subject, Witness } from './scenarios.ts';
 
 interface App {
   readonly registry: Registry;
@@ -36,7 +36,7 @@ interface App {
   readonly life: string;
 }
 
-export async function tell({ seed, isProxied, steps }: Story): Promise<void> {
+export async function playScenario({ seed, isProxied, steps }: Scenario): Promise<void> {
   const telling = await Telling.start(seed, isProxied);
   for (const step of steps) await telling.take(step);
   await telling.compare();
