@@ -12,10 +12,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CommandResult, Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { isFrom } from '../model/checks/check-kinds.ts';
-import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { Bytes } from '../model/messages/message.ts';
-import type { Random } from '../utils/random.ts';
 import { serviceStatus } from '../model/services/service.ts';
 import type { CheckStatus } from '../model/services/service.ts';
 import { descriptorsMax } from '../system/processes/descriptors.ts';
@@ -23,12 +21,11 @@ import { hasBlockedRemark } from '../model/checks/timeout-remark.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
-import type { CheckContext } from './check-host.ts';
-import type { CheckSpec, RegistrationSpec } from './check-spec.ts';
+import type { CheckHostOptions } from './check-host.ts';
+import type { RegistrationSpec } from './check-spec.ts';
 import { PendingResults } from './pending-results.ts';
 import { hostClock } from './host-clock.ts';
 import { runProbe } from './probe.ts';
-import type { RunProbe } from './probe.ts';
 import { Registered } from './registered.ts';
 import type {
   CheckRun,
@@ -37,42 +34,30 @@ import type {
   RegistrarReply,
   RegistrarRequest,
 } from './registrar-protocol.ts';
-import type { TimerFunctions, RunningCheck } from './running-check.ts';
+import type { RunningCheck } from './running-check.ts';
 
 /** Maximum length of a check's output in the log. Only the first line is logged. `registry.outputs` has the rest. */
 const loggedOutputLengthMax = 256;
 
-/** The functions that the registrar needs from its thread. The registrar manages this node's services and checks. */
-export interface RegistrarOptions {
+/** What the registrar needs from its thread. Tests also replace the defaults of the checks' host. */
+export interface RegistrarOptions extends Partial<CheckHostOptions> {
   /** Writes this node's service records to the catalogue with the `put-services` command. Never rejects. */
   put(
     services: readonly { readonly id: string; readonly body: Uint8Array | null }[],
     awaitSpread: boolean,
   ): Promise<CommandResult>;
   /** Asks the main thread to run a check that is a user's function. The result arrives at {@link Registrar.ran}. */
-  runCheck(run: CheckRun): void;
+  runCheck(this: void, run: CheckRun): void;
   /** Reports that an instance was deregistered, because one of its checks had been critical for too long. */
   expired(expiry: Expiry): void;
   note(note: Note): void;
   /** Returns the time in milliseconds since the Unix epoch. This clock never goes backwards. */
-  now(): number;
+  now(this: void): number;
   /** Whether this is a worker thread, which has its own certificates and resolver. */
   readonly isInThread?: boolean;
-  /** This option and the following ones are for tests. */
-  readonly random?: Random;
-  readonly clock?: TimerFunctions;
-  readonly runProbe?: RunProbe;
-  readonly monotonicNs?: () => bigint;
-  readonly descriptorsMax?: number;
 }
 
 type RequestOf<Kind extends RegistrarRequest['kind']> = Extract<RegistrarRequest, { kind: Kind }>;
-
-interface Replacement {
-  readonly id: string;
-  readonly before: Registered | undefined;
-  readonly now: Registered | undefined;
-}
 
 const done: RegistrarReply = { ok: true, outputs: [] };
 
@@ -81,26 +66,23 @@ export class Registrar {
   readonly #host: CheckHost;
   readonly #results: PendingResults;
   readonly #registered = new Map<string, Registered>();
-  /** Registrations that are being replaced. Each stays here while its replacement is written to the catalogue. */
-  readonly #replaced = new Set<Registered>();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
   #nodeHealth: CheckStatus = 'passing';
-  /** Promises for stopped checks whose last run has not ended yet. For example, a script is still being killed. */
-  readonly #ending = new Set<Promise<void>>();
+  /** All checks that have not ended. A stopped one can still have a run, such as a script that is being killed. */
+  readonly #checks = new Set<RunningCheck>();
   #isClosed = false;
 
   constructor(options: RegistrarOptions) {
     this.#options = options;
     const { clock = hostClock } = options;
     this.#host = new CheckHost({
-      runCheck: (run) => options.runCheck(run),
-      runProbe: options.runProbe ?? runProbe,
-      isInThread: options.isInThread === true,
-      now: () => options.now(),
-      monotonicNs: options.monotonicNs ?? (() => process.hrtime.bigint()),
-      random: options.random ?? Math.random,
+      runProbe,
+      isInThread: false,
+      monotonicNs: () => process.hrtime.bigint(),
+      random: Math.random,
       clock,
-      descriptorsMax: options.descriptorsMax ?? descriptorsMax(),
+      descriptorsMax: descriptorsMax(),
+      ...options,
       lacksDescriptors: () => {
         const text =
           'health checks run late, because those that hang use their share of the file descriptors';
@@ -122,16 +104,18 @@ export class Registrar {
       case 'change-together':
         return this.#change(request.registrations, request.removed);
       case 'deregister':
-        return this.#deregister(request);
+        return this.#deregister(request.id, request.awaitSpread);
       case 'set-mode':
         return this.#setMode(request);
       case 'set-needed':
-        this.#registered.get(request.id)?.setNeeded(request.isNeeded);
+        this.#setNeeded(request.id, request.isNeeded);
         return done;
       case 'report':
         return this.#report(request);
-      case 'outputs':
-        return this.#outputsOf(request.id);
+      case 'outputs': {
+        const outputs = this.#registered.get(request.id)?.outputs(this.#options.now());
+        return outputs === undefined ? unknown(request.id) : { ok: true, ...outputs };
+      }
       case 'take-results': {
         const held = await this.#results.take();
         return this.#isClosed ? closed : { ok: true, outputs: [], held };
@@ -164,11 +148,8 @@ export class Registrar {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#results.close();
-    for (const registered of [...this.#registered.values(), ...this.#replaced]) {
-      this.#end(registered);
-    }
     this.#registered.clear();
-    await Promise.all(this.#ending);
+    await Promise.all(Array.from(this.#checks, (check) => check.stop()));
   }
 
   /** Publishes all of the changes in one write to the catalogue. If that is refused, undoes all of them. */
@@ -176,26 +157,24 @@ export class Registrar {
     registrations: readonly RegistrationSpec[],
     removed: readonly string[],
   ): Promise<RegistrarReply> {
+    const fresh = registrations.map((spec) => this.#prepare(spec));
+    // Unchanged checks keep running. From here on, they send their results to the new registration.
     const changes = [
-      ...registrations.map((spec) => this.#replace(spec.record.id, spec)),
-      ...removed.map((id) => this.#replace(id, undefined)),
+      ...fresh.map((now) => ({ id: now.id, now, before: this.#replace(now.id, now) })),
+      ...removed.map((id) => ({ id, now: undefined, before: this.#replace(id, undefined) })),
     ];
     if (changes.length === 0) return done;
+    for (const { record, isNeeded = false } of registrations) this.#setNeeded(record.id, isNeeded);
     const concernsNode = changes.some(({ before, now }) => (now ?? before)?.isOfNode);
-    const fresh = changes.flatMap(({ now }) => now ?? []);
     // The other services go first, so that they are up to date when the caller gets its reply.
     if (concernsNode) this.#followNodeHealth(fresh);
     const result = await this.#announce(fresh, removed, false);
-    for (const { before } of changes) if (before !== undefined) this.#replaced.delete(before);
     if (this.#isClosed) return closed;
     for (const { id, before, now } of changes) {
       // The instance may have expired meanwhile.
-      const isCurrent = this.#registered.get(id) === now;
-      const [kept, dropped] = result.ok ? [now, before] : [before, now];
-      if (dropped !== undefined) this.#end(dropped, isCurrent ? kept : undefined);
-      if (!isCurrent && kept !== undefined) this.#end(kept);
-      if (isCurrent && result.ok) now?.start();
-      if (isCurrent && !result.ok) this.#set(id, before);
+      if (!result.ok && this.#registered.get(id) === now) this.#replace(id, before);
+      for (const registered of [before, now]) this.#stopUnused(registered);
+      if (result.ok) for (const check of this.#registered.get(id)?.checks ?? []) check.start();
     }
     if (result.ok) return done;
     if (concernsNode) this.#followNodeHealth();
@@ -204,59 +183,51 @@ export class Registrar {
     return result;
   }
 
-  #replace(id: string, spec: RegistrationSpec | undefined): Replacement {
+  /** Returns the registration that the id has had. Its checks go on running. */
+  #replace(id: string, now: Registered | undefined): Registered | undefined {
     const before = this.#registered.get(id);
-    const now = spec && this.#prepare(spec, before);
-    // Unchanged checks keep running. From here on, they send their results to the new registration.
-    this.#set(id, now);
-    now?.setNeeded(spec?.isNeeded === true);
-    if (before !== undefined) this.#replaced.add(before);
-    return { id, before, now };
+    if (now === undefined) this.#registered.delete(id);
+    else this.#registered.set(id, now);
+    return before;
   }
 
-  #set(id: string, registered: Registered | undefined): void {
-    if (registered === undefined) this.#registered.delete(id);
-    else this.#registered.set(id, registered);
+  /** Tells the checks whether the service has no other healthy instance, and so must not lose this one to a timeout. */
+  #setNeeded(id: string, isNeeded: boolean): void {
+    for (const check of this.#registered.get(id)?.checks ?? []) check.setNeeded(isNeeded);
   }
 
   /**
    * Creates a registration, and reuses each running check whose definition is unchanged. A changed check keeps its old
    * status until it has a new result. So the update itself never makes a healthy service critical.
    */
-  #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
+  #prepare(registration: RegistrationSpec): Registered {
     const { record, checks, resumed, starts } = registration;
+    const { service, id, port } = record;
+    const before = this.#registered.get(id);
     const running = checks.map((spec): RunningCheck => {
       const isIts = ({ name }: { readonly name: string }): boolean => name === spec.name;
       const earlier = before?.check(spec.name);
       const start = starts?.find(isIts);
       if (earlier && start === undefined && isDeepStrictEqual(earlier.spec, spec)) return earlier;
-      return this.#create(record, spec, {
+      const created = this.#host.create(spec, {
+        id,
+        port,
         resumed: start?.status === undefined ? resumed?.find(isIts)?.status : undefined,
         start: start?.status === undefined ? earlier?.output : start,
         answeredAt: earlier?.answeredAt,
+        isBlocked: () => this.#registered.get(id)?.record.checks.some(hasBlockedRemark) === true,
+        changed: (check) => this.#results.add(id, check),
+        judged: (check, outcome) => {
+          this.#options.note(verdictNote({ service, id, check }, outcome));
+        },
+        expired: (check, criticalForMs) => {
+          void this.#expire({ id, check, criticalForMs }); // The promise never rejects.
+        },
       });
+      this.#checks.add(created);
+      return created;
     });
     return new Registered(registration, running, before);
-  }
-
-  #create(
-    { service, id, port }: RegistrationSpec['record'],
-    spec: CheckSpec,
-    from: Pick<CheckContext, 'resumed' | 'start' | 'answeredAt'>,
-  ): RunningCheck {
-    return this.#host.create(spec, {
-      id,
-      port,
-      ...from,
-      isBlocked: () => this.#registered.get(id)?.record.checks.some(hasBlockedRemark) === true,
-      changed: (check) => this.#results.add(id, check),
-      judged: (check, outcome) => {
-        this.#options.note(verdictNote({ service, id, check }, outcome));
-      },
-      expired: (check, criticalForMs) => {
-        void this.#expire({ id, check, criticalForMs }); // The promise never rejects.
-      },
-    });
   }
 
   /** Publishes the instance's record in the background, without waiting for the result. */
@@ -271,10 +242,9 @@ export class Registrar {
     });
   }
 
-  async #deregister({ id, awaitSpread }: RequestOf<'deregister'>): Promise<RegistrarReply> {
-    const registered = this.#registered.get(id);
-    this.#registered.delete(id);
-    if (registered !== undefined) this.#end(registered);
+  async #deregister(id: string, awaitSpread: boolean): Promise<RegistrarReply> {
+    const registered = this.#replace(id, undefined);
+    this.#stopUnused(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
     // Delete the record even if the id is unknown. The worker thread may have restarted, and the catalogue may still
     // hold a record that was written before the restart.
@@ -309,12 +279,6 @@ export class Registrar {
     return done;
   }
 
-  #outputsOf(id: string): RegistrarReply {
-    const registered = this.#registered.get(id);
-    if (registered === undefined) return unknown(id);
-    return { ok: true, ...registered.outputs(this.#options.now()) };
-  }
-
   async #expire(expiry: Expiry): Promise<RegistrarReply> {
     const { id, check } = expiry;
     // The instance may have been replaced or deregistered, and its old checks stop only afterwards.
@@ -322,7 +286,7 @@ export class Registrar {
     this.#options.expired(expiry);
     const text = 'a service is deregistered: it was critical for too long';
     this.#options.note({ level: 'warn', text, fields: { ...expiry } });
-    return this.#deregister({ kind: 'deregister', id, awaitSpread: false });
+    return this.#deregister(id, false);
   }
 
   #announce(
@@ -360,9 +324,13 @@ export class Registrar {
       if (!isOfNode) this.#publish(id);
   }
 
-  #end(registered: Registered, other?: Registered): void {
-    const ending = registered.stop(other).finally(() => this.#ending.delete(ending));
-    this.#ending.add(ending);
+  /** Stops the checks of a registration, except those that it shares with the current one of its id. */
+  #stopUnused(registered: Registered | undefined): void {
+    const current = registered && this.#registered.get(registered.id);
+    for (const check of registered?.checks ?? []) {
+      if (current?.check(check.spec.name) === check) continue;
+      void check.stop().finally(() => this.#checks.delete(check));
+    }
   }
 }
 
@@ -381,7 +349,7 @@ function failure(
   message: string,
   details: ErrorRecord['details'],
 ): { readonly ok: false; readonly error: ErrorRecord } {
-  return { ok: false, error: new FolkmootError(code, message, details).toRecord() };
+  return { ok: false, error: { code, message, details } };
 }
 
 /** Creates the log entry for a check's new status. A critical status stops traffic, so it is logged as a warning. */

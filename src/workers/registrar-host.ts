@@ -25,8 +25,8 @@ export interface RegistrarHostOptions {
   /** Passes a command to the engine. The result is later passed to {@link RegistrarHost.answered}. */
   command(id: number, command: Command): void;
   readonly outbox: Pick<RegistryOutbox, 'checkDue' | 'expired' | 'replied'>;
-  note(note: Note): void;
-  now(): number;
+  note(this: void, note: Note): void;
+  now(this: void): number;
   /** Creates the registrar; tests pass their own factory. */
   readonly create?: CreateRegistrar | undefined;
 }
@@ -47,7 +47,7 @@ export class RegistrarHost {
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
-  #closed: Promise<void> | undefined;
+  #isClosed = false;
 
   constructor(options: RegistrarHostOptions) {
     this.#options = options;
@@ -76,71 +76,47 @@ export class RegistrarHost {
   }
 
   /** Stops all health checks. Idempotent; never rejects. */
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
-  }
-
-  async #close(): Promise<void> {
-    for (const resolve of this.#puts.values()) resolve(closedResult());
-    this.#puts.clear();
-    try {
-      const registrar = await this.#loading;
-      if (registrar !== undefined) await within(registrarCloseTimeoutMs, registrar.close());
-    } catch {
-      // The registrar failed to load; each request has already been answered with that error.
-    }
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const id of this.#puts.keys()) this.answered(id, closedResult());
+    // If the registrar has failed to load, each request has already been answered with that error.
+    const registrar = await this.#loading?.catch(() => undefined);
+    if (registrar !== undefined) await within(registrarCloseTimeoutMs, registrar.close());
   }
 
   async #request(id: number, request: RegistrarRequest): Promise<void> {
-    const reply = await this.#reply(request);
-    if (this.#closed === undefined) this.#options.outbox.replied(id, reply);
-  }
-
-  async #reply(request: RegistrarRequest): Promise<RegistrarReply> {
+    let reply: RegistrarReply;
     try {
-      this.#loading ??= this.#load().catch((error: unknown) => {
-        // Forget the failure, so that the next request tries to load the registrar again.
-        this.#loading = undefined;
-        throw error;
-      });
-      const registrar = await this.#loading;
-      return this.#closed === undefined ? await registrar.request(request) : closedResult();
+      const registrar = await (this.#loading ??= this.#load());
+      reply = this.#isClosed ? closedResult() : await registrar.request(request);
     } catch (error) {
-      return { ok: false, error: recordOf(error) };
+      // Forget a failure to load, so that the next request tries again.
+      if (this.#registrar === undefined) this.#loading = undefined;
+      reply = { ok: false, error: recordOf(error) };
     }
+    if (!this.#isClosed) this.#options.outbox.replied(id, reply);
   }
 
   async #load(): Promise<DrivenRegistrar> {
-    const options = this.#options;
-    const { outbox, create = createRegistrar } = options;
+    const { outbox, note, now, create = createRegistrar } = this.#options;
     this.#registrar = await create({
-      put: (services, awaitSpread) => this.#put(services, awaitSpread),
+      put: (services, awaitSpread) => this.#run({ kind: 'put-services', services, awaitSpread }),
       runCheck: (run) => outbox.checkDue(run),
       expired: (expiry) => outbox.expired(expiry),
-      note: (note) => options.note(note),
-      now: () => options.now(),
+      note,
+      now,
     });
     return this.#registrar;
   }
 
-  #put(
-    services: Parameters<RegistrarOptions['put']>[0],
-    awaitSpread: boolean,
-  ): Promise<CommandResult> {
-    if (this.#closed !== undefined) return Promise.resolve(closedResult());
+  #run(command: Command): Promise<CommandResult> {
+    if (this.#isClosed) return Promise.resolve(closedResult());
     this.#lastPut -= 1;
     const id = this.#lastPut;
-    return new Promise((resolve) => {
-      this.#puts.set(id, resolve);
-      // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
-      // the error would just reject this promise.
-      inNextTurn(() => {
-        if (this.#puts.has(id)) {
-          this.#options.command(id, { kind: 'put-services', services, awaitSpread });
-        }
-      });
-    });
+    // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
+    // the error would just reject this promise.
+    inNextTurn(() => this.#isClosed || this.#options.command(id, command));
+    return new Promise((resolve) => this.#puts.set(id, resolve));
   }
 }
 
