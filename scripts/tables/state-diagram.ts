@@ -21,10 +21,10 @@ export function changesOf(machine: AnyStateMachine | AnyStateNode): readonly Cha
   );
 }
 
-/** A transition without an event is named after its guard, and the end of invoked work is `done` or `error`. */
+/** A transition without an event is named after its guard. Invoked work ends in `done` or `error`, a delay in `after`. */
 function labelOf({ eventType, guard }: AnyTransitionDefinition): string {
   if (eventType === '' && typeof guard === 'string') return `[${guard}]`;
-  return eventType.replace(/^xstate\.(done|error)\..*/, '$1');
+  return eventType.replace(/^xstate\.(done|error|after)\..*/, '$1');
 }
 
 /** One arrow from each state to each other that it leads to, with all the events that do it. */

@@ -3,43 +3,41 @@
 import { assign, fromPromise, not, raise, setup, stateIn } from 'xstate';
 import type { SnapshotFrom } from 'xstate';
 
+import { backOffMs } from '../../utils/back-off.ts';
 import { Deferred } from '../../utils/deferred.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import type { Registration } from '../api.ts';
 
-type Step = 'register' | 'backOff' | 'drain' | 'handOver' | 'close' | 'deregister';
+type Step = 'register' | 'drain' | 'handOver' | 'close' | 'deregister';
 
 interface Context {
-  /** The work that the states start. Only `register` may reject. */
-  readonly steps: Record<Step, () => Promise<void>>;
+  /** The work that the states start. It gets the event that has led to its state. Only `register` may reject. */
+  readonly steps: Record<Step, (event: Event) => Promise<void>>;
   readonly registered: Deferred<Registration>;
-  readonly registration?: Registration;
   /** The controller of `served.signal`. */
   readonly ending: AbortController;
   readonly attempts: number;
   /** What the latest failed attempt to register has thrown. */
   readonly error?: unknown;
-  /** Whether the program has ever closed the server before it listened. */
-  readonly wasClosed?: boolean;
-  readonly waitsFullGrace?: boolean;
   /** Whether the server closes after the drain. The Fastify plugin drains first, and closes later. */
   readonly mustClose?: boolean;
 }
 
 type Event =
   | { readonly type: 'listen' | 'listening' | 'attempt' | 'hand-over' }
-  | { readonly type: 'close' | 'close-unused' | 'give-up' | 'retire' }
-  | { readonly type: 'drain'; readonly waitsFullGrace: boolean }
-  | { readonly type: 'registered'; readonly registration: Registration };
+  | { readonly type: 'close' | 'give-up' | 'retire' }
+  | { readonly type: 'drain'; readonly waitsFullGrace: boolean };
 
-function run(step: Step, target: string, guard?: 'isOpen') {
-  const input = ({ context }: { context: Context }) => context.steps[step];
-  return { src: 'step', input, onDone: { target, ...(guard && { guard }) } } as const;
+function run(step: Step, target: string) {
+  const input = ({ context, event }: { context: Context; event: Event }) =>
+    context.steps[step].bind(undefined, event);
+  return { src: 'step', input, onDone: target } as const;
 }
 
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: Context; events: Event; input: Context['steps'] };
 
+const retries = { firstMs: 1_000, maxMs: 30_000 };
 const stops = { drain: 'draining', retire: 'deregistering' };
 const reopen = { target: 'open', actions: 'renewPromise' } as const;
 
@@ -58,10 +56,8 @@ export const servedMachine = setup({
     renewSignal: assign({ ending: () => new AbortController() }),
     abortSignal: ({ context }) => context.ending.abort(),
     countAttempt: assign({ attempts: ({ context }) => context.attempts + 1 }),
-    rememberGrace: assign({
-      waitsFullGrace: ({ event }) => 'waitsFullGrace' in event && event.waitsFullGrace,
-    }),
   },
+  delays: { backOff: ({ context }) => backOffMs(context.attempts, retries) },
 }).createMachine({
   type: 'parallel',
   context: ({ input: steps }) => ({
@@ -70,11 +66,7 @@ export const servedMachine = setup({
     ending: new AbortController(),
     attempts: 0,
   }),
-  on: {
-    close: { actions: assign({ mustClose: true }) },
-    'close-unused': { actions: assign({ wasClosed: true }) },
-    registered: { actions: assign({ registration: ({ event }) => event.registration }) },
-  },
+  on: { close: { actions: assign({ mustClose: true }) } },
   states: {
     server: {
       initial: 'open',
@@ -84,7 +76,7 @@ export const servedMachine = setup({
         suspended: {
           on: { ...stops, listen: { ...reopen, actions: ['renewPromise', 'renewSignal'] } },
         },
-        draining: { entry: 'rememberGrace', invoke: run('drain', 'handingOver') },
+        draining: { invoke: run('drain', 'handingOver') },
         handingOver: {
           entry: raise({ type: 'hand-over' }),
           always: { guard: 'handOverEnded', target: 'drained', actions: 'abortSignal' },
@@ -115,7 +107,7 @@ export const servedMachine = setup({
         },
         registered: {},
         refused: { always: { guard: 'backendFailed', target: 'retrying' } },
-        retrying: { invoke: run('backOff', 'registering', 'isOpen') },
+        retrying: { after: { backOff: { guard: 'isOpen', target: 'registering' } } },
       },
     },
     handOver: {
