@@ -34,28 +34,24 @@ export function withCheckIds(
   const files = Array.from(declared, ([id, input]) => {
     const { checks = [] } = input;
     const names = checkNames(checks);
+    const named = checks.map((check, index) => ({ ...check, name: names[index] ?? '' }));
     const open = new Set(names.filter((_, index) => checks[index]?.id === undefined));
     const kept = (before.get(id) ?? []).filter((one) => open.has(one.name) && !given.has(one.id));
     ids.hold(id, kept);
-    return { id, input, checks, names, kept };
+    return { id, input, checks, named, open, kept };
   });
   const chosenIds = new Map<string, ChosenIds>();
-  const inputs = files.map(({ id, input, checks, names, kept }) => {
-    const chosen: ChosenIds[number][] = [];
-    const named = checks.map((check, index) => {
-      const name = names[index] ?? '';
-      if (check.id !== undefined) return { ...check, name };
-      const wishes = [
-        kept.find((one) => one.name === name)?.id,
-        isAmbiguous(name) ? undefined : check.name,
-      ];
-      const identity = { name, id: ids.choose(id, name, wishes, checks.length, chosen) };
-      chosen.push(identity);
-      return { ...check, ...identity };
-    });
+  const inputs = files.map(({ id, input, checks, named, open, kept }) => {
+    const complete = ids.complete(id, named, (name, index) => [
+      kept.find((one) => one.name === name)?.id,
+      isAmbiguous(name) ? undefined : checks[index]?.name,
+    ]);
+    const chosen = complete.flatMap((one) =>
+      open.has(one.name) ? { name: one.name, id: one.id } : [],
+    );
     ids.hold(id, chosen);
     chosenIds.set(id, chosen);
-    return { ...input, id, checks: named };
+    return { ...input, id, checks: complete };
   });
   return { inputs, chosenIds };
 }

@@ -14,7 +14,7 @@ import {
   renameSync,
   statSync,
 } from 'node:fs';
-import { open, rm, stat } from 'node:fs/promises';
+import { appendFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorMessage } from '../../utils/error-message.ts';
@@ -55,7 +55,8 @@ export class RegistrationsFile {
   #stored: StoredState;
   /** `undefined` before the first save, and after a failed one. The next save then writes the whole file. */
   #written: Written | undefined;
-  #usesLog = false;
+  /** Whether the file has ever been too large to do without a log. */
+  usesLog = false;
 
   /**
    * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
@@ -113,11 +114,6 @@ export class RegistrationsFile {
     this.#written = appended ?? (await this.#replace(services));
   }
 
-  /** Whether the file has ever been too large to do without a log. */
-  get usesLog(): boolean {
-    return this.#usesLog;
-  }
-
   /** Resolves to `undefined` if the whole file has to be written instead. */
   async #append(before: Written, services: Written['services']): Promise<Written | undefined> {
     const { generation, fileBytes } = before;
@@ -129,11 +125,12 @@ export class RegistrationsFile {
     const logBytes = before.logBytes + Buffer.byteLength(text);
     const bytesMax = Math.min(fileBytes, registrationsFileBytesMax - fileBytes);
     if (fileBytes <= blockBytes || logBytes > bytesMax) return undefined;
-    this.#usesLog = true;
+    this.usesLog = true;
     // Someone may have removed or replaced one of the files.
     const sizes = await Promise.all([this.path, logOf(this.path)].map(sizeOf));
     if (sizes[0] !== fileBytes || sizes[1] !== before.logBytes) return undefined;
-    await (before.logBytes === 0 ? replaceFile : appendSynced)(logOf(this.path), text);
+    if (before.logBytes === 0) await replaceFile(logOf(this.path), text);
+    else await appendFile(logOf(this.path), text, { mode: 0o600, flush: true });
     return { generation, services, fileBytes, logBytes };
   }
 
@@ -166,16 +163,6 @@ async function sizeOf(path: string): Promise<number> {
   return (await stat(path).catch(() => undefined))?.size ?? 0;
 }
 
-async function appendSynced(path: string, text: string): Promise<void> {
-  const file = await open(path, 'a', 0o600);
-  try {
-    await file.appendFile(text);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-}
-
 /**
  * Reads the file and its log, and changes neither. Returns `undefined` if there is no file.
  *
@@ -203,10 +190,7 @@ function read(path: string, log: NodeLogger): StoredState {
       log.error({}, text);
     }
     // The files may hold credentials. Make them private again if a tool such as Kubernetes has widened the permissions.
-    for (const file of [path, logOf(path)]) {
-      const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? 0;
-      if ((mode & 0o077) !== 0) closeToOthers(file, log);
-    }
+    for (const file of [path, logOf(path)]) closeToOthers(file, log);
     return stored;
   } catch (error) {
     if (!(error instanceof TextFault)) throw error;
@@ -221,7 +205,8 @@ function read(path: string, log: NodeLogger): StoredState {
 
 function closeToOthers(path: string, log: NodeLogger): void {
   try {
-    chmodSync(path, 0o600);
+    const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0;
+    if ((mode & 0o077) !== 0) chmodSync(path, 0o600);
   } catch (error) {
     log.warn({}, `Other users can read ${path} (${errorMessage(error)}). Give it the mode 0600.`);
   }

@@ -23,12 +23,7 @@ export function storedService(saved: SavedService, chosen: ChosenIds = []): Stor
   const declaredMode = service === nodeRecordService ? 'serving' : saved.declaredMode;
   const place = { ...(address !== undefined && { address }), ...(port !== undefined && { port }) };
   const input = declaredMode ? { service, id, ...place, checks: addedChecks(saved) } : saved.input;
-  const stored = {
-    ...saved,
-    input,
-    ...(declaredMode && { declaredMode }),
-    ...(chosenIds && { chosenIds }),
-  };
+  const stored = { ...saved, input, declaredMode, ...(chosenIds && { chosenIds }) };
   converted.set(saved, stored);
   return stored;
 }

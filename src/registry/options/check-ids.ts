@@ -48,43 +48,40 @@ export class CheckIds {
     before: readonly Identity[],
   ): ResolvedService {
     const { id: serviceId } = resolved.record;
-    const taken: Identity[] = [];
     for (const [index, { id }] of inputs.entries()) {
       if (id === undefined) continue;
-      const remedy = 'Another check of this node has that id.';
-      if (!this.#isFree(id, serviceId, taken)) throw optionError(`checks[${index}].id`, id, remedy);
-      taken.push({ name: id });
+      const isFirst = inputs.findIndex((one) => one.id === id) === index;
+      if (isFirst && this.#isFree(id, serviceId)) continue;
+      throw optionError(`checks[${index}].id`, id, 'Another check of this node has that id.');
     }
-    const specs = resolved.specs.map((spec, index) => {
-      const wishes = [before.find(({ name }) => name === spec.name)?.id, inputs[index]?.name];
-      const id =
-        inputs[index]?.id ?? this.choose(serviceId, spec.name, wishes, inputs.length, taken);
-      taken.push({ name: id });
-      return { ...spec, id };
-    });
+    const specs = this.complete(serviceId, resolved.specs, (name, index) => [
+      before.find((one) => one.name === name)?.id,
+      inputs[index]?.name,
+    ]);
     return { ...resolved, specs };
   }
 
-  /** The first free one of `wishes`, or an id in Consul's form. The service has `count` checks, and `taken` have ids. */
-  choose(
+  /** Gives each check of a service that has no id the first free one of its wishes, or an id in Consul's form. */
+  complete<Check extends Identity>(
     serviceId: string,
-    name: string,
-    wishes: readonly (string | undefined)[],
-    count: number,
-    taken: readonly Identity[],
-  ): string {
+    checks: readonly Check[],
+    wishesOf: (name: string, index: number) => readonly (string | undefined)[],
+  ): (Check & Required<Identity>)[] {
+    const taken = new Set(checks.map(({ id }) => id));
     const isFree = (id: string | undefined): boolean =>
-      id !== undefined && this.#isFree(id, serviceId, taken);
-    const single = count === 1 ? `service:${serviceId}` : undefined;
-    let id = [...wishes, single].find(isFree) ?? `service:${serviceId}:${name}`;
-    for (let number = 2; !isFree(id); number += 1) id = `service:${serviceId}:${name}:${number}`;
-    return id;
+      id !== undefined && !taken.has(id) && this.#isFree(id, serviceId);
+    const single = checks.length === 1 ? `service:${serviceId}` : undefined;
+    return checks.map((check, index) => {
+      if (check.id !== undefined) return { ...check, id: check.id };
+      const plain = `service:${serviceId}:${check.name}`;
+      let id = [...wishesOf(check.name, index), single].find(isFree) ?? plain;
+      for (let number = 2; !isFree(id); number += 1) id = `${plain}:${number}`;
+      taken.add(id);
+      return { ...check, id };
+    });
   }
 
-  #isFree(id: string, serviceId: string, taken: readonly Identity[]): boolean {
-    return (
-      (this.#owners.get(id) ?? serviceId) === serviceId &&
-      !taken.some((one) => checkIdOf(one) === id)
-    );
+  #isFree(id: string, serviceId: string): boolean {
+    return (this.#owners.get(id) ?? serviceId) === serviceId;
   }
 }
