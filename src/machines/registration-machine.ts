@@ -2,7 +2,7 @@
 
 import { assign, setup } from 'xstate';
 
-export type RegistrationEvent =
+type RegistrationEvent =
   /** The registrar has answered a change. */
   | { readonly type: 'accepted' | 'refused' }
   /** The worker thread has restarted, and its new registrar knows no service. */
@@ -27,6 +27,7 @@ export const registrationMachine = setup({ types }).createMachine({
     lost: { on: { accepted: 'registered' } },
     expired: { on: { recovered: 'returning' } },
     returning: {
+      // The service is registered again, although the program has not asked for it.
       entry: assign({ hasComeBack: true }),
       on: { accepted: 'registered', refused: 'expired' },
     },

@@ -10,7 +10,6 @@ import { ConsulError } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import { keysOfHealth } from './keys-of-change.ts';
-import { withConsulErrors } from './node-errors.ts';
 import type { AgentRoute, Routes } from './route.ts';
 
 export const agentCheckRoutes: Routes<AgentRoute> = {
@@ -40,7 +39,7 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   if (serviceId !== '' && !registry.registrations.has(serviceId)) {
     throw new ConsulError(500, `ServiceID ${JSON.stringify(serviceId)} does not exist`);
   }
-  await withConsulErrors(() => registry.own.putCheck(serviceId, check));
+  await registry.own.putCheck(serviceId, check);
 }
 
 /**
@@ -50,17 +49,10 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
   const { own } = registry;
-  await withConsulErrors(async () => {
-    if (id === '_node_maintenance') {
-      await own.maintenance(false, '');
-      own.assertStored('maintenance');
-    } else if (serviceId === undefined || own.check(id)) await own.removeCheck(id);
-    else {
-      await registry.registrations.get(serviceId)?.maintenance(false);
-      own.assertStored('maintenance', serviceId);
-    }
-    own.assertStored('check-removal', id);
-  });
+  if (id === '_node_maintenance') await own.maintenance(false, '');
+  else if (serviceId === undefined || own.check(id)) await own.removeCheck(id);
+  else await own.maintenance(false, '', serviceId);
+  own.assertStored('check-removal', id);
 }
 
 function reporting(status: CheckStatus): AgentRoute {
@@ -92,7 +84,7 @@ async function report(
   if (registration === undefined || name === undefined || before === undefined) {
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
-  await withConsulErrors(() => registration.report(name, status, output));
+  await registration.report(name, status, output);
   // Wake the blocking queries if the check's output has changed. Nothing else would wake them, because outputs are not
   // part of the gossiped catalogue.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);

@@ -3,6 +3,7 @@
 import { map } from 'rxjs';
 
 import { formatAddress, unmapIp } from '../../model/addresses/address.ts';
+import { errorMessage } from '../../utils/error-message.ts';
 import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
 import { RouteResponse } from './route-response.ts';
@@ -12,7 +13,6 @@ import type { ApiRequest } from './consul-request.ts';
 import { consulMetrics } from './metrics-response.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
 import { fireRoutes } from './event-routes.ts';
-import { withConsulErrors } from './node-errors.ts';
 import { targetsOf } from './prometheus-targets.ts';
 import type { AgentRoute, Routes } from './route.ts';
 import { refuseFilter } from './scope.ts';
@@ -36,15 +36,13 @@ export const agentRoutes: Routes<AgentRoute> = {
   'agent/join': {
     method: 'PUT',
     run: async (_, { node }, address) => {
-      await withConsulErrors(() => node.join([address]));
+      await node.join([address]);
     },
   },
   'agent/force-leave': {
     method: 'PUT',
     run: async ({ query }, { node }, name) => {
-      const { known } = await withConsulErrors(() =>
-        node.forceLeave(name, { prune: flagOf(query, 'prune') }),
-      );
+      const { known } = await node.forceLeave(name, { prune: flagOf(query, 'prune') });
       if (!known) throw new ConsulError(500, `agent: No node found with name '${name}'`);
     },
   },
@@ -53,7 +51,10 @@ export const agentRoutes: Routes<AgentRoute> = {
     method: 'PUT',
     run: async (_, { actions }) => {
       if (actions === undefined) throw new ConsulError(501, embedded);
-      await actions.reload();
+      // A fault of the files is not a fault of the request.
+      await actions.reload().catch((error: unknown) => {
+        throw new ConsulError(500, errorMessage(error));
+      });
     },
   },
   'agent/monitor': { method: 'GET', run: async ({ query }, cluster) => monitor(query, cluster) },
@@ -121,7 +122,7 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
 
 /** Makes the node leave the cluster. A standalone agent then sends the response and exits. */
 async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<RouteResponse> {
-  await withConsulErrors(() => node.leave());
+  await node.leave();
   return new RouteResponse(200, '', {}, () => actions?.end());
 }
 

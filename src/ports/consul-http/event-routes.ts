@@ -4,7 +4,6 @@ import type { ConsulCluster } from './cluster.ts';
 import { ConsulError, assertDatacenter } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { eventShape } from './event-log.ts';
-import { withConsulErrors } from './node-errors.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
 import { refuseFilter } from './scope.ts';
 
@@ -37,7 +36,7 @@ async function fire(
     throw new ConsulError(501, text);
   }
   const payload = body ?? new Uint8Array();
-  const { time } = await withConsulErrors(() => node.emit(name, payload));
+  const { time } = await node.emit(name, payload);
   // `LTime` is 0, as in Consul. Consul sends this response before it has given the event a Lamport time.
   return { ...eventShape({ name, payload, time }), LTime: 0 };
 }

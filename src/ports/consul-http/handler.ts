@@ -9,6 +9,7 @@ import { catalogRoutes } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { consistencyOf, ConsulError, assertDatacenter, waitOf } from './consul-request.ts';
+import { withConsulErrors } from './node-errors.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { metricsResponse } from './metrics-response.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
@@ -111,7 +112,7 @@ async function answerTo(
       const asked = { method, path, query, body: await bodyOf(request), signal };
       const running = route.run(asked, cluster, rest);
       const result = await (method === 'PUT'
-        ? running.finally(() => cluster.cache.clear())
+        ? withConsulErrors(running).finally(() => cluster.cache.clear())
         : running);
       return result instanceof RouteResponse ? result : json(query, result);
     }

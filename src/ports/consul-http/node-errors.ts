@@ -3,10 +3,10 @@
 import { FolkmootError } from '../../model/error.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** Runs `command`. A `FolkmootError` becomes status 400 if the request was invalid, and 500 otherwise. */
-export async function withConsulErrors<T>(command: () => Promise<T>): Promise<T> {
+/** Awaits a command. A `FolkmootError` becomes status 400 if the request was invalid, and 500 otherwise. */
+export async function withConsulErrors<T>(command: Promise<T>): Promise<T> {
   try {
-    return await command();
+    return await command;
   } catch (error) {
     if (!FolkmootError.is(error)) throw error;
     const isWrong = ['ERR_OPTION', 'ERR_SERVICE_LIMIT', 'ERR_EVENT_SIZE'].includes(error.code);

@@ -3,6 +3,8 @@
  * contains no outputs. So the main thread has to fetch the outputs from the engine's thread.
  */
 
+import { isDeepStrictEqual } from 'node:util';
+
 import type { CheckOutput } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ServiceChanges } from '../../registry/view/service-index.ts';
@@ -18,7 +20,7 @@ type LastResult = Pick<CheckOutput, 'status' | 'output'>;
 interface Reported {
   /** The service instance as it was when the outputs were fetched. */
   readonly instance: ServiceInstance | undefined;
-  readonly outputs: readonly CheckOutput[];
+  readonly outputs: ReadonlyMap<string, LastResult>;
 }
 
 /** The age at which cached check outputs are refreshed. If a check's status changes, the refresh happens sooner. */
@@ -47,8 +49,9 @@ export class OutputCache {
   /** The ids of the services that have changed since the last refresh. Their cached outputs might be stale. */
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
-  #revision = 0;
-  /** For each service id, the `#revision` at which the service's check outputs last changed. */
+  /** A counter that increases whenever a check may have a new output. */
+  revision = 0;
+  /** For each service id, the `revision` at which the service's check outputs last changed. */
   readonly #revisions = new Map<string, number>();
 
   constructor(node: string, registry: ServiceRegistry) {
@@ -60,8 +63,7 @@ export class OutputCache {
   /** Returns the output of a local health check. {@link refresh} updates the cache. */
   outputOf({ node, id }: InstanceName, check: string): LastResult | undefined {
     if (node !== this.node) return undefined;
-    const cached = this.#reported.get(id)?.outputs.find(({ name }) => name === check);
-    return cached ?? this.#lastReport(id, check);
+    return this.#reported.get(id)?.outputs.get(check) ?? this.#lastReport(id, check);
   }
 
   /** Marks each local service that has changed, so that the next refresh includes that service. */
@@ -81,11 +83,6 @@ export class OutputCache {
     this.#reported.delete(id);
     this.#changed.add(id);
     this.#touch(id);
-  }
-
-  /** A counter that increases whenever a check may have a new output. */
-  get revision(): number {
-    return this.#revision;
   }
 
   /** Returns a number that increases whenever the check outputs of this service might have changed. */
@@ -133,8 +130,8 @@ export class OutputCache {
   }
 
   #touch(id: string): void {
-    this.#revision += 1;
-    this.#revisions.set(id, this.#revision);
+    this.revision += 1;
+    this.#revisions.set(id, this.revision);
   }
 
   #forget(id: string): void {
@@ -168,8 +165,11 @@ export class OutputCache {
     const asked = ids.map(async (id) => {
       const instance = this.#registry.own.get(id)?.instance;
       try {
-        const outputs = await this.#registry.outputs({ node: this.node, id });
-        if (!isSame(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
+        const fetched = await this.#registry.outputs({ node: this.node, id });
+        const outputs = new Map(
+          fetched.map(({ name, status, output }) => [name, { status, output }]),
+        );
+        if (!isDeepStrictEqual(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
         // Delete the entry before setting it, so that the map stays ordered by age.
         this.#reported.delete(id);
         this.#reported.set(id, { instance, outputs });
@@ -180,15 +180,4 @@ export class OutputCache {
     });
     await Promise.all(asked);
   }
-}
-
-/** Whether two lists of outputs would look the same in a response. */
-function isSame(one: readonly CheckOutput[], other: readonly CheckOutput[] | undefined): boolean {
-  return (
-    one.length === other?.length &&
-    one.every(({ name, status, output }, index) => {
-      const its = other[index];
-      return its?.name === name && its.status === status && its.output === output;
-    })
-  );
 }

@@ -2,21 +2,13 @@
 
 import { isLoopback } from '../../model/addresses/address.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { NodeLogger } from '../../node/logger.ts';
 import type { ServiceInput } from '../api.ts';
 import type { LocalRegistration } from './local-registration.ts';
+import type { OwnOptions } from './registration-types.ts';
 import { serverOf } from './served-by.ts';
 
-export interface AddressSetting {
-  readonly log: NodeLogger;
-  /** The IP address that the node advertises to other members. */
-  readonly nodeAddress: string;
-  /** Whether all callers may run on this machine, even if `nodeAddress` is not a loopback address. */
-  readonly mayBeOneMachine?: boolean | undefined;
-}
-
 /** Many servers listen on loopback by default. Callers on other machines would send their requests to themselves. */
-export function refuseLoopback(input: ServiceInput, setting: AddressSetting): void {
+export function refuseLoopback(input: ServiceInput, setting: OwnOptions): void {
   const { nodeAddress, mayBeOneMachine = false } = setting;
   const { service, address = nodeAddress } = input;
   if (mayBeOneMachine || isLoopback(nodeAddress)) return;
@@ -27,7 +19,7 @@ export function refuseLoopback(input: ServiceInput, setting: AddressSetting): vo
 
 export function warnOfAddress(
   { service, id, instance }: LocalRegistration,
-  { log, nodeAddress }: AddressSetting,
+  { log, nodeAddress }: OwnOptions,
 ): void {
   const address = instance?.address ?? nodeAddress;
   if (isLoopback(address) && !isLoopback(nodeAddress)) {

@@ -18,13 +18,14 @@ interface Lane {
   tail: Promise<void> | undefined;
 }
 
+/** The lane of the calls that may change any service. */
+const allIds = Symbol('all ids');
+
 export class CallQueue {
-  readonly #lanes = new Map<string, Lane>();
-  /** Resolves when the last call of {@link alone} has ended. */
-  #exclusive: Promise<void> | undefined;
+  readonly #lanes = new Map<string | typeof allIds, Lane>();
 
   hasBarrier(id: string): boolean {
-    return this.#exclusive !== undefined || (this.#lanes.get(id)?.barriers ?? 0) > 0;
+    return this.#lanes.has(allIds) || (this.#lanes.get(id)?.barriers ?? 0) > 0;
   }
 
   /** Queues a call that reports may overtake. If nothing is pending, the call begins at once. */
@@ -47,26 +48,18 @@ export class CallQueue {
   }
 
   /** Queues a call that may change any service. It is a barrier for all ids. */
-  async alone<T>(call: () => Promise<T>): Promise<T> {
-    const earlier = [this.#exclusive, ...Array.from(this.#lanes.values(), ({ tail }) => tail)];
-    const done = new Deferred();
-    this.#exclusive = done.promise;
-    try {
-      for (const one of earlier) await one;
-      return await call();
-    } finally {
-      if (this.#exclusive === done.promise) this.#exclusive = undefined;
-      done.resolve();
-    }
+  alone<T>(call: () => Promise<T>): Promise<T> {
+    return this.#run(allIds, call, 1);
   }
 
-  async #run<T>(id: string, call: () => Promise<T>, barriers: 0 | 1): Promise<T> {
+  async #run<T>(id: string | typeof allIds, call: () => Promise<T>, barriers: 0 | 1): Promise<T> {
     const lane = this.#lanes.getOrInsert(id, { calls: 0, barriers: 0, tail: undefined });
-    if (lane.calls >= registrationCallsMax) {
+    if (id !== allIds && lane.calls >= registrationCallsMax) {
       const message = `${registrationCallsMax} calls for the service ${id} are waiting already. Await them.`;
       throw new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
     }
-    const earlier = [this.#exclusive, lane.tail].filter((one) => one !== undefined);
+    const ahead = id === allIds ? [...this.#lanes.values()] : [this.#lanes.get(allIds), lane];
+    const earlier = ahead.flatMap((one) => one?.tail ?? []);
     const done = new Deferred();
     lane.tail = done.promise;
     lane.calls += 1;

@@ -15,8 +15,6 @@ interface Report {
 }
 
 export class CheckReports {
-  /** A counter that increases whenever the checks are registered or a report arrives. */
-  revision = 0;
   #byCheck = new Map<string, Report>();
 
   /**
@@ -24,7 +22,6 @@ export class CheckReports {
    * or is listed in `starts`. The registrar follows the same rule.
    */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
-    this.revision += 1;
     const before = this.#byCheck;
     this.#byCheck = new Map();
     for (const spec of specs) {
@@ -41,7 +38,6 @@ export class CheckReports {
 
   /** Stores a report. Returns `true` if the check's previous report had the same output. */
   reported(check: string, text: string, now: number): boolean {
-    this.revision += 1;
     const known = this.#byCheck.get(check);
     const output = clipped(text);
     if (known !== undefined) this.#byCheck.set(check, { ...known, output, at: now });

@@ -31,23 +31,17 @@ export class CheckRuns {
     }
     this.#running.set(key, probe);
     const timeout = new AbortController();
-    let cancel: (() => void) | undefined;
-    const late = new Promise<CheckOutcome>((resolve) => {
-      const limits = { timeoutMs, extendedMsMax: overloadMsMax };
-      cancel = afterIdleTimeout({ ...limits, clock: hostClock, workload }, () => {
-        resolve(timedOut(`no answer within ${timeoutMs} ms`));
-        timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
-      });
+    const late = Promise.withResolvers<CheckOutcome>();
+    const limits = { timeoutMs, extendedMsMax: overloadMsMax };
+    const cancel = afterIdleTimeout({ ...limits, clock: hostClock, workload }, () => {
+      late.resolve(timedOut(`no answer within ${timeoutMs} ms`));
+      timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
     });
     const verdict = judgeCall(() => probe(timeout.signal)).finally(() => {
       if (this.#running.get(key) === probe) this.#running.delete(key);
     });
-    try {
-      const outcome: CheckOutcome = await Promise.race([verdict, late]);
-      return { run, ...outcome, output: outcome.output.slice(0, functionOutputLengthMax) };
-    } finally {
-      cancel?.();
-    }
+    const outcome: CheckOutcome = await Promise.race([verdict, late.promise]).finally(cancel);
+    return { run, ...outcome, output: outcome.output.slice(0, functionOutputLengthMax) };
   }
 }
 

@@ -12,28 +12,19 @@ import { MainBeat } from '../../checks/main-beat.ts';
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import { raisingHelps } from '../../model/messages/highest-limits.ts';
 import { nodeRecordService } from '../../model/services/service.ts';
-import type { OptionNaming } from '../../options/option-name.ts';
 import { errorCode } from '../../utils/error-message.ts';
 import { CheckIds } from '../options/check-ids.ts';
 import { assertWithin } from '../options/service-values.ts';
 import { warnOfAddress } from './address-warnings.ts';
-import type { AddressSetting } from './address-warnings.ts';
 import type { LocalRegistration, OwnChange } from './local-registration.ts';
 import { modeStateOf } from './own-mode.ts';
-import type { AskRegistrar } from './registrar-client.ts';
-import type { DesiredService } from './registration-types.ts';
-
-export interface ReconcilerOptions extends OptionNaming, AddressSetting {
-  readonly ask: AskRegistrar;
-  readonly servicesMax: number;
-  readonly recordBytesMax?: number;
-}
+import type { DesiredService, OwnOptions } from './registration-types.ts';
 
 /** A change that does not deregister its service. */
 type Kept = OwnChange & { readonly wanted: DesiredService };
 
 export class Reconciler {
-  readonly #options: ReconcilerOptions;
+  readonly options: OwnOptions;
   readonly services = new Map<string, LocalRegistration>();
   /** The registration for the node's own checks and maintenance state, if there is one. */
   node: LocalRegistration | undefined;
@@ -51,8 +42,8 @@ export class Reconciler {
   /** The heartbeat that the registrar has. */
   #beatSent: MainBeat | undefined;
 
-  constructor(options: ReconcilerOptions) {
-    this.#options = options;
+  constructor(options: OwnOptions) {
+    this.options = options;
   }
 
   /** All registrations. The one for the node's own checks and maintenance, if any, comes first. */
@@ -84,7 +75,7 @@ export class Reconciler {
         different = changes.filter(isDifferent);
         return this.#requestFor(changes.length === 1 ? changes : different, awaitSpread);
       };
-      await this.#options.ask(wordsFor(changes), build, () => this.#watchMain());
+      await this.options.ask(wordsFor(changes), build, () => this.#watchMain());
     } catch (error) {
       // If the node has ended, all members drop its services anyway.
       const isRemoval = changes.every(({ wanted }) => wanted === undefined);
@@ -96,22 +87,25 @@ export class Reconciler {
     const expired = different.filter(({ registration, wanted }) => wanted && registration.hasEnded);
     this.#settle(changes, true);
     // The request has registered again what expired while it was under way.
-    await Promise.all(expired.map(({ registration }) => this.withdraw(registration.id)));
+    await Promise.all(expired.map(({ registration }) => this.#withdraw(registration.id)));
     expired[0]?.registration.assertLive('register');
-    for (const { registration } of added) warnOfAddress(registration, this.#options);
+    for (const { registration } of added) warnOfAddress(registration, this.options);
     return different;
   }
 
-  /** Removes the record of a service that has no registration. */
-  async withdraw(id: string): Promise<void> {
-    const request = { kind: 'deregister', id, awaitSpread: false } as const;
-    await this.#options.ask('deregister a service', () => request);
-  }
-
-  /** Called when the worker thread has restarted. */
-  registrarLost(): void {
+  /**
+   * Registers the current services again after a restart of the engine's thread. The checks keep their last status.
+   * `published` has the ids of this node in the catalogue. Those without a registration are removed.
+   */
+  restore(published: readonly string[]): void {
     this.#beatSent = undefined;
-    for (const registration of this.all) registration.send({ type: 'registrar-lost' });
+    for (const one of this.all) {
+      one.lifecycle.send({ type: 'registrar-lost' });
+      one.restore().catch(this.warnOfLoss(one.id));
+    }
+    for (const id of published) {
+      if (this.get(id) === undefined) this.#withdraw(id).catch(this.warnOfLoss(id));
+    }
   }
 
   /** Brings the indexes up to date with the state of a registration. */
@@ -136,6 +130,16 @@ export class Reconciler {
     this.#stopBeat();
     this.aliased.clear();
     this.aliased$.complete();
+  }
+
+  protected warnOfLoss(id: string): (err: unknown) => void {
+    return (err) => this.options.log.warn({ id, err }, 'a service could not be registered again');
+  }
+
+  /** Removes the record of a service that has no registration. */
+  async #withdraw(id: string): Promise<void> {
+    const request = { kind: 'deregister', id, awaitSpread: false } as const;
+    await this.options.ask('deregister a service', () => request);
   }
 
   /** Gives each check its id, and lists the new services. */
@@ -168,15 +172,15 @@ export class Reconciler {
     const remedy = raisingHelps('servicesPerNodeMax', count)
       ? 'Deregister some, or raise the limit.'
       : 'Deregister some, or spread them over more nodes.';
-    const { servicesMax: servicesPerNodeMax, optionNames } = this.#options;
+    const { servicesMax: servicesPerNodeMax, optionNames } = this.options;
     assertWithin({ servicesPerNodeMax, optionNames }, 'servicesPerNodeMax', count, remedy);
   }
 
   #settle(changes: readonly OwnChange[], isAccepted: boolean): void {
     for (const { registration, wanted, starts } of changes) {
       registration.proposed = undefined;
-      if (!isAccepted) registration.send({ type: 'refused' });
-      else if (wanted === undefined) registration.send({ type: 'deregistered' });
+      if (!isAccepted) registration.lifecycle.send({ type: 'refused' });
+      else if (wanted === undefined) registration.lifecycle.send({ type: 'deregistered' });
       else registration.accept(wanted, starts);
       this.index(registration);
     }
@@ -201,7 +205,7 @@ export class Reconciler {
   }
 
   #specOf({ registration, wanted, starts = [], isRestored }: Kept): RegistrationSpec {
-    const { recordBytesMax } = this.#options;
+    const { recordBytesMax } = this.options;
     const { resolved, mode } = wanted;
     const resumed = registration.state === 'lost' ? registration.instance?.checks : undefined;
     return {
@@ -219,7 +223,7 @@ export class Reconciler {
     if (this.#watching.size === 0) return;
     const beat = (this.#beat ??= new MainBeat());
     if (this.#beatSent === beat) return;
-    await this.#options.ask('watch the event loop', () => ({
+    await this.options.ask('watch the event loop', () => ({
       kind: 'watch-main',
       beat: beat.buffer,
       beatIntervalMs: beat.intervalMs,

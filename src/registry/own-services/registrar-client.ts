@@ -30,17 +30,14 @@ export function registrarClient({
   commands,
   runtime,
 }: Pick<NodeInternals, 'commands' | 'runtime'>): AskRegistrar {
-  const ask = async (request: RegistrarRequest): Promise<OutputsResponse> => {
-    const reply = await runtime.registrar(request);
-    if (reply.ok) return { outputs: reply.outputs, history: reply.history };
-    throw FolkmootError.from(reply.error);
-  };
   return async (what, request, prepare) => {
     for (let tries = 1; ; tries += 1) {
       await commands.admit(what, undefined);
       try {
         await prepare?.();
-        return await ask(request());
+        const reply = await runtime.registrar(request());
+        if (reply.ok) return { outputs: reply.outputs, history: reply.history };
+        throw FolkmootError.from(reply.error);
       } catch (error) {
         if (errorCode(error) !== 'ERR_WORKER' || tries >= registrarTriesMax) throw error;
       }

@@ -1,10 +1,28 @@
-/** The desired state of a service of this node, and its parts. */
+/** The desired state of a service of this node, its parts, and the settings that all registrations share. */
 
 import type { ServiceMode } from '../../model/services/service.ts';
-import type { ServiceInput, ServiceMeta } from '../api.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { OptionNaming } from '../../options/option-name.ts';
+import type { ServiceInput, ServiceInstance, ServiceMeta } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 import type { OwnMode } from './own-mode.ts';
+import type { AskRegistrar } from './registrar-client.ts';
+
+export interface OwnOptions extends OptionNaming {
+  readonly log: NodeLogger;
+  readonly ask: AskRegistrar;
+  readonly servicesMax: number;
+  readonly recordBytesMax?: number;
+  /** The IP address that the node advertises to other members. */
+  readonly nodeAddress: string;
+  /** Whether all callers may run on this machine, even if `nodeAddress` is not a loopback address. */
+  readonly mayBeOneMachine?: boolean | undefined;
+  /** Returns the instance with this id, in the form that is published to all nodes. */
+  instance(this: void, id: string): ServiceInstance | undefined;
+  /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
+  pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
+}
 
 /** Who has created a service: the agent's files, a client of one of the ports, or the program. */
 export type Source =
