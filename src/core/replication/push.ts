@@ -49,10 +49,10 @@ export class CataloguePush {
     if (this.#isFirstPushArmed) return;
     this.#isFirstPushArmed = true;
     const { ctx } = state;
-    // Delays add up over the hops, so a forwarded change waits only if this node has just sent another. But a member's
-    // first services must not overtake the news of its join.
+    // A change waits only if this node has just sent another. But a member's first services must not overtake the
+    // news of its join.
     const delayMs =
-      from > 0 && !ctx.isSelf(owner)
+      from > 0
         ? Math.max(0, this.#firstPushAt + firstPushMsMax - ctx.now)
         : ctx.random() * firstPushMsMax;
     state.arm(delayMs, 'first-push');

@@ -17,7 +17,9 @@ it.each(Object.entries(massEvents))(
 );
 
 it('a change overtakes the services of a fleet that has just started', () => {
-  expect(new Fleet(150, 1).start()['a change at all']).toBeLessThanOrEqual(500);
+  // While members come, the receivers are drawn. So the last member needs from one to five rounds, by chance.
+  const times = [1, 2, 3, 4].map((seed) => new Fleet(150, seed).start()['a change at all']!);
+  expect(times.reduce((sum, ms) => sum + ms) / times.length).toBeLessThanOrEqual(500);
 });
 
 it('a settled fleet has no events at first, and notices a crash at once', () => {

@@ -104,6 +104,24 @@ describe('own changes', () => {
     expect(sent[0]?.deltas).toEqual([{ ...complete('a', epoch, { web: 'one' }) }]);
   });
 
+  it('after the first are pushed at once, and share a packet if they follow within 15 ms', () => {
+    const node = withPeer();
+    const versions = () => catalogueSent(node, 'catalogue-deltas').map((one) => one.deltas[0]?.to);
+    put(node, { web: '1' });
+    node.advance(5_000);
+    node.clear();
+    put(node, { web: '2' });
+    node.advance(0);
+    expect(versions()).toEqual([2]);
+    for (const text of ['3', '4']) {
+      put(node, { web: text });
+      node.advance(7);
+    }
+    expect(versions()).toEqual([2]);
+    node.advance(1);
+    expect(versions()).toEqual([2, 4]);
+  });
+
   it('are applied and answered at once, and pushed together when they come too fast', () => {
     const node = withPeer({ changeSetsBurstMax: 2, changeSetsPerSecondMax: 0.1 });
     const pushes = (): number => viewOf(node).stats().packetsSent - viewOf(node).stats().digests;
