@@ -21,15 +21,8 @@ import type { PartitionOrigin } from './api.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
 
-/** One partition, as this disk sees it at one moment. */
-export interface Snapshot {
-  readonly view: PartitionView;
-  /** The listed instances of this disk's cluster, by their disks. */
-  readonly disks: ReadonlyMap<string, Peer>;
-  readonly partition: number;
-  readonly row: Row;
-  readonly received: ReceivedRows;
-}
+/** The listed instances of this disk's cluster, by their disks. */
+export type Disks = ReadonlyMap<string, Peer>;
 
 /** Where an `acquire` gets its data. */
 export interface Plan {
@@ -37,42 +30,56 @@ export interface Plan {
   readonly sources: readonly Peer[];
 }
 
+/** One partition, as this disk sees it at one moment. */
 export class GroupHealth {
-  readonly snapshot: Snapshot;
+  readonly view: PartitionView;
+  readonly disks: Disks;
+  readonly partition: number;
+  readonly row: Row;
+  readonly received: ReceivedRows;
   readonly replicas: Group;
   /** All that hold the partition, best first. That includes new copies, which are not in the group yet. */
   readonly holders: readonly Peer[];
   /** The replicas that are not known to be lost. */
   readonly #intact: Group;
 
-  constructor(snapshot: Snapshot) {
-    this.snapshot = snapshot;
-    this.replicas = replicasOf(snapshot.row.group);
-    this.holders = snapshot.view.holders.peersOf(snapshot.partition);
+  constructor(
+    view: PartitionView,
+    disks: Disks,
+    partition: number,
+    row: Row,
+    received: ReceivedRows,
+  ) {
+    this.view = view;
+    this.disks = disks;
+    this.partition = partition;
+    this.row = row;
+    this.received = received;
+    this.replicas = replicasOf(row.group);
+    this.holders = view.holders.peersOf(partition);
     this.#intact = this.replicas.filter((member) => !this.isLost(member));
   }
 
   /** Whether enough of the group is listed to take requests, to choose another group, or to restore its copies. */
   get isAlive(): boolean {
-    const { row } = this.snapshot;
+    const { row } = this;
     if (this.listed(row.group).length < majorityOf(row.group)) return false;
     return this.listed(this.#intact).length >= Math.min(sendersMinOf(row), this.#intact.length);
   }
 
   /** The rows that the group has published for this epoch. */
   get answers(): readonly Row[] {
-    const { row, received } = this.snapshot;
-    return rowsOf(row.group, row, received);
+    return rowsOf(this.row.group, this.row, this.received);
   }
 
   /** Whether most of the group has said that it knows no later epoch. */
   get isConfirmed(): boolean {
-    return this.answers.length >= majorityOf(this.snapshot.row.group);
+    return this.answers.length >= majorityOf(this.row.group);
   }
 
   /** Whether the group can get no further unless a disk returns or recovers. */
   get isBlocked(): boolean {
-    const { row } = this.snapshot;
+    const { row } = this;
     if (!this.isAlive || (row.voted && !this.isViable(row.voted.next))) return true;
     const able = this.listed(this.#intact).filter((peer) => !this.isFailing(peer));
     return able.length < sendersMinOf(row) && this.holding.length < this.replicas.length;
@@ -88,7 +95,7 @@ export class GroupHealth {
   }
 
   peerOf(member: Member): Peer | undefined {
-    return this.snapshot.disks.get(diskOf(member));
+    return this.disks.get(diskOf(member));
   }
 
   listed(members: Group): readonly Peer[] {
@@ -96,14 +103,13 @@ export class GroupHealth {
   }
 
   isFailing({ claim }: Peer): boolean {
-    return claim.failing.has(this.snapshot.partition);
+    return claim.failing.has(this.partition);
   }
 
   isLost(member: Member): boolean {
-    const { row, received } = this.snapshot;
-    if (hasDisk(row.missed, member)) return true;
-    const said = received.get(diskOf(member));
-    if (said?.copy !== 'lost' || compareEpochs(said, row) !== 0) return false;
+    if (hasDisk(this.row.missed, member)) return true;
+    const said = this.received.get(diskOf(member));
+    if (said?.copy !== 'lost' || compareEpochs(said, this.row) !== 0) return false;
     // A disk that is away, or holds the partition again, may have restored its copy since it said so.
     const peer = this.peerOf(member);
     return peer !== undefined && !this.holders.includes(peer);
@@ -123,13 +129,13 @@ export class GroupHealth {
 
   /** The owners, if `willing` takes back a partition for which it has given way. One that follows no groups never joins. */
   ownersWith(willing?: Peer): readonly Peer[] {
-    const owners = this.snapshot.view.assignment.peersOf(this.snapshot.partition, willing?.key);
+    const owners = this.view.assignment.peersOf(this.partition, willing?.key);
     return owners.filter(({ claim }) => claim.disk !== undefined);
   }
 
   /** `undefined` if the `acquire` of this disk has to wait. `isBad` says that it has a file which was reported bad. */
   planFor(self: Member, isBad: boolean): Plan | undefined {
-    const { row } = this.snapshot;
+    const { row } = this;
     if (!this.isConfirmed || !this.isAlive) return undefined;
     const holding = this.holding.filter(({ member }) => member !== self);
     if (row.copy === 'lost') return this.#restoringFrom(holding, isBad);
@@ -154,8 +160,7 @@ export class GroupHealth {
    */
   #restoringFrom(holding: readonly Peer[], isBad: boolean): Plan | undefined {
     const intact = this.#intact;
-    if (intact.length >= sendersMinOf(this.snapshot.row) || holding.length < intact.length)
-      return undefined;
+    if (intact.length >= sendersMinOf(this.row) || holding.length < intact.length) return undefined;
     if (holding.length > 0) return { origin: 'holders', sources: holding };
     // Only the program can tell whether a fault of all disks has passed.
     return isBad ? { origin: 'stored', sources: [] } : undefined;

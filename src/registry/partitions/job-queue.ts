@@ -140,9 +140,8 @@ export class JobQueue {
       endCall();
       this.startDue();
     };
-    const call = async (): Promise<unknown> =>
-      this.#options.run(partition, job, controller.signal, makeRoom);
-    const failure = await call().then(
+    const call = (): unknown => this.#options.run(partition, job, controller.signal, makeRoom);
+    const failure = await Promise.try(call).then(
       () => undefined,
       (error: unknown) => ({ error }),
     );

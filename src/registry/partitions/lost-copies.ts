@@ -1,7 +1,6 @@
 /** Notices when a partition loses its last copy, and remembers the node that had it. */
 
 import { setMember } from '../../utils/set-member.ts';
-import type { HolderTable } from './holder-table.ts';
 import { dataOf } from './peers.ts';
 import type { PeerChange } from './peers.ts';
 
@@ -11,16 +10,14 @@ interface Loss {
 }
 
 export class LostCopies {
-  readonly #holders: HolderTable;
-  /** For each partition, the number of instances that list it as stored. */
-  readonly #stored: Uint32Array;
+  /** For each partition, how often the claims list a copy of it. */
+  readonly #listings: Uint32Array;
   /** The keys of the instances that do not drain. */
   readonly #staying = new Set<string>();
   readonly #lastSeen = new Map<number, string>();
 
-  constructor(holders: HolderTable, count: number) {
-    this.#holders = holders;
-    this.#stored = new Uint32Array(count);
+  constructor(count: number) {
+    this.#listings = new Uint32Array(count);
   }
 
   /** Groups those of the partitions that have lost their last copy by the node that had it. */
@@ -33,12 +30,14 @@ export class LostCopies {
     return byNode;
   }
 
-  /** Returns the losses that these changes have caused. The holders must already contain the changes. */
+  /** Returns the losses that these changes have caused. */
   update(changes: readonly PeerChange[]): readonly Loss[] {
     for (const { key, before, now } of changes) {
-      for (const one of before?.claim.stored ?? []) (this.#stored[one] as number) -= 1;
-      for (const one of now?.claim.stored ?? []) (this.#stored[one] as number) += 1;
-      for (const one of now ? dataOf(now.claim) : []) this.#lastSeen.delete(one);
+      for (const one of before ? dataOf(before.claim) : []) (this.#listings[one] as number) -= 1;
+      for (const one of now ? dataOf(now.claim) : []) {
+        (this.#listings[one] as number) += 1;
+        this.#lastSeen.delete(one);
+      }
       setMember(this.#staying, key, now !== undefined && now.instance.mode !== 'draining');
     }
     const losses: Loss[] = [];
@@ -60,6 +59,6 @@ export class LostCopies {
   }
 
   #isLost(partition: number): boolean {
-    return !this.#holders.isHeld(partition) && this.#stored[partition] === 0;
+    return this.#listings[partition] === 0;
   }
 }

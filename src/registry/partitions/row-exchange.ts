@@ -3,7 +3,7 @@
 import { setMember } from '../../utils/set-member.ts';
 import { compareEpochs, diskOf, epochs, hasDisk, rowsOf } from './agreement.ts';
 import type { Member, Row } from './agreement.ts';
-import type { GroupHealth } from './group-health.ts';
+import type { Disks, GroupHealth } from './group-health.ts';
 import type { OwnContext } from './own-context.ts';
 import type { PartitionView } from './partition-view.ts';
 import type { Peer } from './peers.ts';
@@ -14,10 +14,10 @@ import type { RowStore } from './row-store.ts';
 
 /** Only a listed disk can answer. So a partition that waits for others asks nothing, and the claims come to rest. */
 export function needsNews(health: GroupHealth): boolean {
-  const { disks, partition, row, received } = health.snapshot;
+  const { disks, partition, row, received, holders } = health;
   if (row.epoch === epochs.unknown) return true;
   if ((row.promised || row.copy === 'lost') && health.isAlive) return true;
-  const { isConfirmed, holders } = health;
+  const { isConfirmed } = health;
   const owners = health.ownersWith();
   const isConcerned = (peer: Peer): boolean =>
     holders.includes(peer) ||
@@ -29,9 +29,9 @@ export function needsNews(health: GroupHealth): boolean {
 }
 
 export class RowExchange {
+  readonly pages: RowPages;
   readonly #store: RowStore;
   readonly #view: PartitionView;
-  readonly #pages: RowPages;
   readonly #received = new Map<number, Map<string, Row>>();
   readonly #asking = new Set<number>();
   /** The partitions for which another disk's claim asks now. */
@@ -44,7 +44,7 @@ export class RowExchange {
   constructor(store: RowStore, options: OwnContext) {
     this.#store = store;
     this.#view = options.view;
-    this.#pages = new RowPages(options.clock, () => options.wake());
+    this.pages = new RowPages(options.clock, () => options.wake());
   }
 
   receivedRowsOf(partition: number): Map<string, Row> {
@@ -56,11 +56,7 @@ export class RowExchange {
   }
 
   /** Reads the pages of the other disks. Returns the partitions that concern this one, and of which they have news. */
-  hear(
-    self: Member,
-    disks: ReadonlyMap<string, Peer>,
-    isInvolved: (partition: number) => boolean,
-  ): readonly number[] {
+  hear(self: Member, disks: Disks, isInvolved: (partition: number) => boolean): readonly number[] {
     const [news, asked] = [[] as number[], new Set<number>()];
     for (const [disk, { claim }] of disks) {
       if (disk === diskOf(self)) continue;
@@ -105,14 +101,9 @@ export class RowExchange {
         partitions.map((one) => [one, this.#published.getOrInsertComputed(one, rowOf)]),
       );
     };
-    const before = this.#pages.page;
-    const page = this.#pages.pageOf(rows, bytesMax);
+    const before = this.pages.page;
+    const page = this.pages.pageOf(rows, bytesMax);
     if (page !== before) for (const [, all] of page) for (const one of all) this.#owed.delete(one);
     return page;
-  }
-
-  /** Ends the timer that only a registered instance needs. */
-  stop(): void {
-    this.#pages.stop();
   }
 }
