@@ -19,7 +19,7 @@ const kindNames: Readonly<Record<KeyKind, string>> = {
 
 export function configKeysTables(): string {
   return Object.entries(keysByTopic)
-    .map(([topic, keys]) => `#### ${topic}\n\n${keysTable(Object.values(keys))}`)
+    .map(([topic, keys]) => `### ${topic}\n\n${keysTable(Object.values(keys))}`)
     .join('\n\n');
 }
 

@@ -21,7 +21,7 @@ export function subcommandsTable(): string {
     ];
   });
   rows.unshift(
-    [code('agent'), withoutStop(agentSummary), 'see [Configuration](AGENT.md#configuration)', ''],
+    [code('agent'), withoutStop(agentSummary), 'see [Configuration](CONFIGURATION.md)', ''],
     [
       code('validate [path...]'),
       withoutStop(validateSummary),

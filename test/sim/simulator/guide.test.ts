@@ -1,4 +1,4 @@
-/** Runs the examples of docs/reference/SIMULATOR.md, and checks that the page shows the same code. */
+/** Runs the examples of the simulator's reference pages, and checks that the pages show the same code. */
 // @module-tag long
 
 import { readFileSync } from 'node:fs';
@@ -108,9 +108,9 @@ describe('the guide to the simulator', () => {
   it('shows nothing that is not tested here', () => {
     const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
     const tests = read('guide.test.ts').replaceAll(/^ +/gm, '');
-    const examples = [
-      ...read('../../../docs/reference/SIMULATOR.md').matchAll(/```ts\n(.*?)```/gs),
-    ];
+    const examples = ['SIMULATOR', 'SIMULATOR-PROTOCOL'].flatMap((page) => [
+      ...read(`../../../docs/reference/${page}.md`).matchAll(/```ts\n(.*?)```/gs),
+    ]);
     expect(examples).toHaveLength(6);
     for (const [, example = ''] of examples) {
       expect(tests).toContain(example.replaceAll(/^ +/gm, ''));
