@@ -31,8 +31,8 @@ export class AddressBook {
   /** `members` are the members before the first fact. */
   constructor(members: Iterable<Member>) {
     for (const member of members) {
-      const isLive = member.nodeState === 'alive' || member.nodeState === 'suspect';
-      if (isLive) this.#begin(member.name, member, -Infinity);
+      const isAliveOrSuspect = member.nodeState === 'alive' || member.nodeState === 'suspect';
+      if (isAliveOrSuspect) this.#begin(member.name, member, -Infinity);
     }
   }
 

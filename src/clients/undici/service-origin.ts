@@ -33,7 +33,7 @@ export class ServiceOrigin {
   }
 
   /** The request's key for rendezvous hashing, if it has one. */
-  keyOf(request: Options): string | undefined {
+  rendezvousKeyOf(request: Options): string | undefined {
     const { rendezvousKey: key } = this.#options;
     if (typeof key === 'function') return key(request, this.upstream.target.service);
     return key && headerOf(request.headers, key.header.toLowerCase());

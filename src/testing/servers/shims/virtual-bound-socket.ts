@@ -71,7 +71,7 @@ function membersOf(address: AddressInfo, prototype: object): object {
   const close = (): void => {
     isOpen = ifOpen(false);
   };
-  const keyOf = (name: string): PropertyKey =>
+  const propertyOf = (name: string): PropertyKey =>
     Object.getOwnPropertySymbols(prototype).find(({ description }) => description === name) ?? name;
   return {
     isPipe: false,
@@ -80,7 +80,7 @@ function membersOf(address: AddressInfo, prototype: object): object {
     close,
     [Symbol.dispose]: () => void (isOpen = false),
     // `new Socket({ handle })` uses these two. Such a socket then connects like any other.
-    [keyOf('kBoundSocketPath')]: undefined,
-    [keyOf('kBoundSocketConsume')]: () => (close(), null),
+    [propertyOf('kBoundSocketPath')]: undefined,
+    [propertyOf('kBoundSocketConsume')]: () => (close(), null),
   };
 }

@@ -49,8 +49,8 @@ function markRetries(entries: readonly Entry[]): void {
 }
 
 function markRepeatsOfOneServer(entries: readonly Entry[]): void {
-  const keyOf = ({ first }: Entry): string => `${first.server}\n${first.peer}\n${first.text}`;
-  for (const same of Map.groupBy(entries, keyOf).values()) {
+  const repeatKeyOf = ({ first }: Entry): string => `${first.server}\n${first.peer}\n${first.text}`;
+  for (const same of Map.groupBy(entries, repeatKeyOf).values()) {
     const [original, ...repeats] = same;
     if (original === undefined || repeats.length === 0 || same.length > repeatsMax) continue;
     for (const entry of same) mark(entry, 'repeated', same);

@@ -18,9 +18,9 @@ export interface Stream {
 }
 
 export function streamsOf(entries: readonly Entry[]): readonly Stream[] {
-  const keyOf = ({ first, lasting, words, repeats }: Entry): string =>
+  const streamKeyOf = ({ first, lasting, words, repeats }: Entry): string =>
     [first.kind, first.server, first.peer, lasting, words.shape, repeats === undefined].join('\n');
-  return [...Map.groupBy(entries, keyOf).values()].flatMap(splitByType).map((stream) => ({
+  return [...Map.groupBy(entries, streamKeyOf).values()].flatMap(splitByType).map((stream) => ({
     entries: stream,
     breaks: new Set([...afterSilence(stream), ...againstHabit(stream)]),
   }));
