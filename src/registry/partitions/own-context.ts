@@ -9,7 +9,7 @@ export interface OwnContext extends ServiceContext, OwnSettings {
   readonly calls: PartitionCalls;
   /** A new id for a disk. */
   drawId(): string;
-  changed(transition: PartitionTransition): void;
+  emit(transition: PartitionTransition): void;
   /** Asks for a review, which also saves the note and publishes the claim. */
   wake(): void;
 }

@@ -67,7 +67,7 @@ export class RowExchange {
           const order = compareEpochs(row, own);
           if (!isNamed && !isInvolved(partition)) {
             // Without holders, even an old row helps: it names disks that know more.
-            if (row.asks && order < 0 && !this.#view.holders.isHeld(partition))
+            if (row.asks && order < 0 && this.#view.holders.peersOf(partition).length === 0)
               asked.add(partition);
             continue;
           }
