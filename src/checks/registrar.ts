@@ -89,10 +89,7 @@ export class Registrar {
         options.note({ level: 'warn', text, fields: { lacking: 'descriptors' } });
       },
     });
-    this.#results = new PendingResults(clock, async (id) => {
-      this.#publish(id);
-      await this.#registered.get(id)?.announced;
-    });
+    this.#results = new PendingResults(clock, (id) => this.#publish(id));
   }
 
   /** Handles a request. It takes effect at once, because the main thread has put the calls in order. Never rejects. */
@@ -179,7 +176,7 @@ export class Registrar {
     if (result.ok) return done;
     if (concernsNode) this.#followNodeHealth();
     // Publish the old records again, because their checks may have changed status during the failed replacement.
-    for (const { id } of changes) this.#publish(id);
+    for (const { id } of changes) void this.#publish(id);
     return result;
   }
 
@@ -230,16 +227,15 @@ export class Registrar {
     return new Registered(registration, running, before);
   }
 
-  /** Publishes the instance's record in the background, without waiting for the result. */
-  #publish(id: string): void {
+  /** Publishes the instance's record. Never rejects, because a failure is only logged. */
+  async #publish(id: string): Promise<void> {
     const registered = this.#registered.get(id);
     if (registered === undefined) return;
     if (registered.isOfNode) this.#followNodeHealth();
-    void this.#announce([registered], [], false).then((result) => {
-      if (result.ok || this.#isClosed) return;
-      const fields = { id, code: result.error.code, reason: result.error.message };
-      this.#options.note({ level: 'warn', text: 'a verdict could not be announced', fields });
-    });
+    const result = await this.#announce([registered], [], false);
+    if (result.ok || this.#isClosed) return;
+    const fields = { id, code: result.error.code, reason: result.error.message };
+    this.#options.note({ level: 'warn', text: 'a verdict could not be announced', fields });
   }
 
   async #deregister(id: string, awaitSpread: boolean): Promise<RegistrarReply> {
@@ -261,7 +257,7 @@ export class Registrar {
     if (result.ok) return done;
     undo();
     // A backend repeats its latest write, so the refused mode would otherwise take effect later.
-    if (result.error.code === 'ERR_BACKEND') this.#publish(id);
+    if (result.error.code === 'ERR_BACKEND') void this.#publish(id);
     return result;
   }
 
@@ -308,9 +304,7 @@ export class Registrar {
       }
     }
     for (const id of removed) services.push({ id, body: null });
-    const answer = this.#options.put(services, awaitSpread);
-    for (const registered of instances) registered.announced = answer;
-    return answer;
+    return this.#options.put(services, awaitSpread);
   }
 
   /** Publishes the services again if the status of the node's own checks has changed. The caller publishes `except`. */
@@ -321,7 +315,7 @@ export class Registrar {
     if (health === this.#nodeHealth) return;
     this.#nodeHealth = health;
     for (const { id, isOfNode } of all.difference(new Set(except)))
-      if (!isOfNode) this.#publish(id);
+      if (!isOfNode) void this.#publish(id);
   }
 
   /** Stops the checks of a registration, except those that it shares with the current one of its id. */

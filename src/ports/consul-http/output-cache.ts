@@ -137,6 +137,7 @@ export class OutputCache {
   #forget(id: string): void {
     this.#changed.delete(id);
     this.#revisions.delete(id);
+    this.#reported.delete(id);
   }
 
   /**
@@ -147,11 +148,7 @@ export class OutputCache {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
     if (this.#isIdle || (!isDue && this.#changed.size === 0)) return [];
-    if (isDue) {
-      this.#askedAt = processNow();
-      for (const id of this.#reported.keys())
-        if (own.get(id) === undefined) this.#reported.delete(id);
-    }
+    if (isDue) this.#askedAt = processNow();
     // A periodic refresh (`isDue`) examines all services, so it also retries the services whose last fetch failed.
     const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
       (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
