@@ -56,6 +56,14 @@ export type RegistrarReply =
   | ({ readonly ok: true; readonly held?: readonly PendingResult[] } & OutputsResponse)
   | { readonly ok: false; readonly error: ErrorRecord };
 
+export function failure(
+  code: ErrorRecord['code'],
+  message: string,
+  details: ErrorRecord['details'],
+): { readonly ok: false; readonly error: ErrorRecord } {
+  return { ok: false, error: { code, message, details } };
+}
+
 /** A request to the main thread to run a check that is a user's function. */
 export interface CheckRun {
   /** The id of this run. The result carries the same id. */

@@ -12,7 +12,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CommandResult, Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { isFrom } from '../model/checks/check-kinds.ts';
-import type { ErrorRecord } from '../model/error.ts';
 import type { Bytes } from '../model/messages/message.ts';
 import { serviceStatus } from '../model/services/service.ts';
 import type { CheckStatus } from '../model/services/service.ts';
@@ -21,12 +20,13 @@ import { hasBlockedRemark } from '../model/checks/timeout-remark.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
-import type { CheckHostOptions } from './check-host.ts';
+import type { CheckContext, CheckHostOptions } from './check-host.ts';
 import type { RegistrationSpec } from './check-spec.ts';
 import { PendingResults } from './pending-results.ts';
 import { hostClock } from './host-clock.ts';
 import { runProbe } from './probe.ts';
 import { Registered } from './registered.ts';
+import { failure } from './registrar-protocol.ts';
 import type {
   CheckRun,
   CheckRunResult,
@@ -58,6 +58,7 @@ export interface RegistrarOptions extends Partial<CheckHostOptions> {
 }
 
 type RequestOf<Kind extends RegistrarRequest['kind']> = Extract<RegistrarRequest, { kind: Kind }>;
+type ServiceContext = Omit<CheckContext, 'resumed' | 'start' | 'answeredAt'>;
 
 const done: RegistrarReply = { ok: true, outputs: [] };
 
@@ -199,32 +200,38 @@ export class Registrar {
    */
   #prepare(registration: RegistrationSpec): Registered {
     const { record, checks, resumed, starts } = registration;
-    const { service, id, port } = record;
-    const before = this.#registered.get(id);
+    const before = this.#registered.get(record.id);
     const running = checks.map((spec): RunningCheck => {
       const isIts = ({ name }: { readonly name: string }): boolean => name === spec.name;
       const earlier = before?.check(spec.name);
       const start = starts?.find(isIts);
       if (earlier && start === undefined && isDeepStrictEqual(earlier.spec, spec)) return earlier;
       const created = this.#host.create(spec, {
-        id,
-        port,
+        ...this.#contextOf(record),
         resumed: start?.status === undefined ? resumed?.find(isIts)?.status : undefined,
         start: start?.status === undefined ? earlier?.output : start,
         answeredAt: earlier?.answeredAt,
-        isBlocked: () => this.#registered.get(id)?.record.checks.some(hasBlockedRemark) === true,
-        changed: (check) => this.#results.add(id, check),
-        judged: (check, outcome) => {
-          this.#options.note(verdictNote({ service, id, check }, outcome));
-        },
-        expired: (check, criticalForMs) => {
-          void this.#expire({ id, check, criticalForMs }); // The promise never rejects.
-        },
       });
       this.#checks.add(created);
       return created;
     });
     return new Registered(registration, running, before);
+  }
+
+  /** These callbacks outlive a replaced registration. Inside `#prepare`, they would keep it in memory. */
+  #contextOf({ service, id, port }: RegistrationSpec['record']): ServiceContext {
+    return {
+      id,
+      port,
+      isBlocked: () => this.#registered.get(id)?.record.checks.some(hasBlockedRemark) === true,
+      changed: (check) => this.#results.add(id, check),
+      judged: (check, outcome) => {
+        this.#options.note(verdictNote({ service, id, check }, outcome));
+      },
+      expired: (check, criticalForMs) => {
+        void this.#expire({ id, check, criticalForMs }); // The promise never rejects.
+      },
+    };
   }
 
   /** Publishes the instance's record. Never rejects, because a failure is only logged. */
@@ -332,18 +339,10 @@ const closed = failure('ERR_STATE', 'the node is shut down: create a new one', {
   state: 'shutdown',
 });
 
-function unknown(id: string): RegistrarReply & { readonly ok: false } {
+function unknown(id: string): RegistrarReply {
   return failure('ERR_STATE', `no service ${id} is registered here: register it first`, {
     state: 'deregistered',
   });
-}
-
-function failure(
-  code: ErrorRecord['code'],
-  message: string,
-  details: ErrorRecord['details'],
-): { readonly ok: false; readonly error: ErrorRecord } {
-  return { ok: false, error: { code, message, details } };
 }
 
 /** Creates the log entry for a check's new status. A critical status stops traffic, so it is logged as a warning. */

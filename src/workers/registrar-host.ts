@@ -7,6 +7,7 @@
 import { isMainThread } from 'node:worker_threads';
 
 import { inNextTurn } from '../system/tasks/next-turn.ts';
+import { failure } from '../checks/registrar-protocol.ts';
 import type {
   CheckRunResult,
   RegistrarReply,
@@ -16,7 +17,6 @@ import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
 import type { Command } from '../core/input.ts';
 import type { CommandResult, Note } from '../core/output.ts';
 import { errorMessage } from '../utils/error-message.ts';
-import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './channel/registry-outbox.ts';
 import { within } from '../system/time/within.ts';
@@ -38,6 +38,8 @@ export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegis
 
 /** Timeout for stopping all health checks. Must exceed the 1 s that a check script gets to exit after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
+
+const closed = failure('ERR_STATE', 'the thread of this node is being closed', { state: 'closed' });
 
 export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
@@ -78,7 +80,7 @@ export class RegistrarHost {
   /** Stops all health checks. Idempotent; never rejects. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const id of this.#puts.keys()) this.answered(id, closedResult());
+    for (const id of this.#puts.keys()) this.answered(id, closed);
     // If the registrar has failed to load, each request has already been answered with that error.
     const registrar = await this.#loading?.catch(() => undefined);
     if (registrar !== undefined) await within(registrarCloseTimeoutMs, registrar.close());
@@ -88,11 +90,13 @@ export class RegistrarHost {
     let reply: RegistrarReply;
     try {
       const registrar = await (this.#loading ??= this.#load());
-      reply = this.#isClosed ? closedResult() : await registrar.request(request);
+      reply = this.#isClosed ? closed : await registrar.request(request);
     } catch (error) {
       // Forget a failure to load, so that the next request tries again.
       if (this.#registrar === undefined) this.#loading = undefined;
-      reply = { ok: false, error: recordOf(error) };
+      reply = FolkmootError.is(error)
+        ? { ok: false, error: error.toRecord() }
+        : failure('ERR_WORKER', `the registrar failed: ${errorMessage(error)}`, {});
     }
     if (!this.#isClosed) this.#options.outbox.replied(id, reply);
   }
@@ -110,7 +114,7 @@ export class RegistrarHost {
   }
 
   #run(command: Command): Promise<CommandResult> {
-    if (this.#isClosed) return Promise.resolve(closedResult());
+    if (this.#isClosed) return Promise.resolve(closed);
     this.#lastPut -= 1;
     const id = this.#lastPut;
     // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
@@ -123,15 +127,4 @@ export class RegistrarHost {
 async function createRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {
   const { Registrar: Loaded } = await import('../checks/registrar.ts');
   return new Loaded({ ...options, isInThread: !isMainThread });
-}
-
-function closedResult(): { readonly ok: false; readonly error: ErrorRecord } {
-  const text = 'the thread of this node is being closed';
-  return { ok: false, error: new FolkmootError('ERR_STATE', text, { state: 'closed' }).toRecord() };
-}
-
-function recordOf(error: unknown): ErrorRecord {
-  if (FolkmootError.is(error)) return error.toRecord();
-  const reason = errorMessage(error);
-  return { code: 'ERR_WORKER', message: `the registrar failed: ${reason}`, details: {} };
 }

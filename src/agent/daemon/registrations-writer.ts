@@ -124,16 +124,11 @@ export class RegistrationsWriter {
         if (node.state === 'alive') log.warn({ err: error }, text);
         return;
       } finally {
-        this.#forgetPending();
+        // The published status can differ from the stored one, for example if the check was replaced meanwhile.
+        if (this.#pending.length > 0) void this.#saver.now();
+        this.#pending = [];
       }
     }
-  }
-
-  #forgetPending(): void {
-    if (this.#pending.length === 0) return;
-    this.#pending = [];
-    // The published status can differ from the stored one, for example if the check was replaced meanwhile.
-    void this.#started.promise.then(() => this.#saver.now());
   }
 }
 

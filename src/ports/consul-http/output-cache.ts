@@ -16,13 +16,6 @@ type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
 type LastResult = Pick<CheckOutput, 'status' | 'output'>;
 
-/** The health check outputs that were fetched for one service. */
-interface Reported {
-  /** The service instance as it was when the outputs were fetched. */
-  readonly instance: ServiceInstance | undefined;
-  readonly outputs: ReadonlyMap<string, LastResult>;
-}
-
 /** The age at which cached check outputs are refreshed. If a check's status changes, the refresh happens sooner. */
 const outputsAgeMsMax = 1_000;
 
@@ -43,11 +36,12 @@ export function showsOutputs(key: string): boolean {
 export class OutputCache {
   readonly node: string;
   readonly #registry: ServiceRegistry;
-  readonly #reported = new Map<string, Reported>();
+  /** The fetched outputs of each service, by the names of its checks. */
+  readonly #reported = new Map<string, ReadonlyMap<string, LastResult>>();
   /** The time of the last periodic refresh of the check outputs. */
   #askedAt = Number.NEGATIVE_INFINITY;
   /** The ids of the services that have changed since the last refresh. Their cached outputs might be stale. */
-  readonly #changed: Set<string>;
+  readonly #changed = new Set<string>();
   #asking: Promise<void> | undefined;
   /** A counter that increases whenever a check may have a new output. */
   revision = 0;
@@ -57,13 +51,12 @@ export class OutputCache {
   constructor(node: string, registry: ServiceRegistry) {
     this.node = node;
     this.#registry = registry;
-    this.#changed = new Set(registry.own.all.map(({ id }) => id));
   }
 
   /** Returns the output of a local health check. {@link refresh} updates the cache. */
   outputOf({ node, id }: InstanceName, check: string): LastResult | undefined {
     if (node !== this.node) return undefined;
-    return this.#reported.get(id)?.outputs.get(check) ?? this.#lastReport(id, check);
+    return this.#reported.get(id)?.get(check) ?? this.#lastReport(id, check);
   }
 
   /** Marks each local service that has changed, so that the next refresh includes that service. */
@@ -145,31 +138,27 @@ export class OutputCache {
    * second, the result also includes the services with the oldest outputs.
    */
   #toAsk(): readonly string[] {
-    const { own } = this.#registry;
-    const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
-    if (this.#isIdle || (!isDue && this.#changed.size === 0)) return [];
-    if (isDue) this.#askedAt = processNow();
-    // A periodic refresh (`isDue`) examines all services, so it also retries the services whose last fetch failed.
-    const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
-      (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
-    );
+    if (this.#isIdle) return [];
+    const ids = [...this.#changed];
     this.#changed.clear();
-    const oldest = isDue ? [...this.#reported.keys()].slice(0, outputsTurnMax) : [];
-    return [...new Set([...changed, ...oldest])];
+    if (processNow() - this.#askedAt < outputsAgeMsMax) return ids;
+    this.#askedAt = processNow();
+    // A periodic refresh examines all services, so it also retries the services whose last fetch failed.
+    for (const { id } of this.#registry.own.all) if (!this.#reported.has(id)) ids.push(id);
+    return [...new Set([...ids, ...this.#reported.keys().take(outputsTurnMax)])];
   }
 
   async #ask(ids: readonly string[]): Promise<void> {
     const asked = ids.map(async (id) => {
-      const instance = this.#registry.own.get(id)?.instance;
       try {
         const fetched = await this.#registry.outputs({ node: this.node, id });
         const outputs = new Map(
           fetched.map(({ name, status, output }) => [name, { status, output }]),
         );
-        if (!isDeepStrictEqual(outputs, this.#reported.get(id)?.outputs)) this.#touch(id);
+        if (!isDeepStrictEqual(outputs, this.#reported.get(id))) this.#touch(id);
         // Delete the entry before setting it, so that the map stays ordered by age.
         this.#reported.delete(id);
-        this.#reported.set(id, { instance, outputs });
+        this.#reported.set(id, outputs);
       } catch {
         // The fetch failed because the service has just been deregistered, or because the node has shut down.
         this.#reported.delete(id);
