@@ -140,6 +140,18 @@ describe('saveNote', () => {
     expect(outcome).toMatch(/^acquiring .*:$/);
   });
 
+  it('runs again if the disk is reported bad during a save, although the text is the same', async () => {
+    const [texts, running] = [[] as string[], Promise.withResolvers<void>()];
+    const saveNote = (text: string) => (texts.push(text), running.promise);
+    const report: Step = { act: ({ partitions }) => partitions.reportBadCopy(0) };
+    await play([
+      alone(saveNote, { stored: [0], startEmpty: 'always' }),
+      report,
+      { act: () => running.resolve() },
+    ]);
+    expect(texts).toEqual([texts[0], texts[0]]);
+  });
+
   it('shows as stuck while it fails, and is retried', async () => {
     let isFull = true;
     const failing = alone((text) => isFull && text.includes('"cluster"') && full());

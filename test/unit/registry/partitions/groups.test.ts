@@ -155,8 +155,17 @@ describe('founding', () => {
       const { conditions, reason } = at('a').status()!.partitions[0]!;
       expect(conditions).toEqual(['no-holder', 'stuck']);
       expect(reason).toMatch(/saveNote fails with ENOSPC on c.*c cannot save a note: .*-give-up/);
+      expect(() => at('c').giveUp()).toThrow(/ENOSPC.*Give up on another server/);
       expect(at('a').giveUp()).toEqual(all);
       await run(5_000);
+      expect(reads('a')).toBe('right right');
+    });
+
+    it('refuses to give up only some partitions, which would leave the others without groups', async () => {
+      const { start, at, reads } = upgraded();
+      await start('ab');
+      expect(() => at('a').giveUp([0, 0])).toThrow(/start the missing disks, or give them all up/);
+      await start('c', 10_000);
       expect(reads('a')).toBe('right right');
     });
 
