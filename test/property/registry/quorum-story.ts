@@ -243,7 +243,9 @@ class Stage {
       const row = this.#rowOf(partition);
       const isIn = (members: readonly string[], { note }: Disk): boolean =>
         members.some((member) => diskOf(member) === note?.disk);
-      for (const { name, server } of running.filter((disk) => isIn(replicasOf(row.group), disk))) {
+      for (const { name, server, note } of running.filter((disk) =>
+        isIn(replicasOf(row.group), disk),
+      )) {
         const near = running.filter((disk) => network.reach(name, disk.name));
         if (near.some(({ fault, server: one }) => fault || one.instance.mode !== 'serving'))
           continue;
@@ -252,8 +254,11 @@ class Stage {
           this.outcome.counts.majorities += 1;
           this.#demandHolder(partition);
         }
-        const { holders, awaited } = server.partitions.status()!.partitions[partition]!;
-        const isNamed = awaited.some((node) => !network.reach(name, node));
+        const { holders, awaited, reason } = server.partitions.status()!.partitions[partition]!;
+        // A founder that was cut off before it heard the last signature knows no group yet.
+        const isNamed = note?.cluster
+          ? awaited.some((node) => !network.reach(name, node))
+          : reason.includes('a new cluster needs');
         if (holders.length === 0 && !isNamed)
           this.outcome.needlessWaits.push(
             `after ${this.#step}, ${name} names no disk for ${partition}`,
