@@ -9,35 +9,35 @@ import { CheckedLoad, LogServers, logSource } from '../support/example-logs/part
 import { consulPeer, ConsulServer } from '../support/servers/consul-server.ts';
 import { etcdPeer, EtcdServer } from '../support/servers/etcd-server.ts';
 import {
-  consulFixture as consulWorld,
-  etcdFixture as etcdWorld,
-  zooKeeperFixture as zooKeeperWorld,
+  consulFixture,
+  etcdFixture,
+  zooKeeperFixture,
 } from '../support/servers/server-fixtures.ts';
-import type { StoreFixture as ServerWorld } from '../support/servers/server-fixtures.ts';
+import type { StoreFixture } from '../support/servers/server-fixtures.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
 
 /** A server that is busy with its files must not lose its registration. */
 const ttlMs = 6_000;
 
 /** Changes the line of the example that opens the registry. */
-async function sourceOn(world: ServerWorld): Promise<string> {
-  const { module, open, options } = await world.processSetting('');
+async function sourceOn(fixture: StoreFixture): Promise<string> {
+  const { module, open, options } = await fixture.processSetting('');
   const given = JSON.stringify({ ...options, ttlMs, address: '127.0.0.1' });
   const line = `const registry = await (await import('${module}')).${open}({ ...${given}, name });`;
   return logSource.replace(/const registry = .*/, () => line);
 }
 
 describe.each([
-  ['Consul', consulPeer?.status === 'ready', async () => consulWorld(await ConsulServer.start())],
-  ['etcd', etcdPeer?.status === 'ready', async () => etcdWorld(await EtcdServer.start())],
-  ['ZooKeeper', hasZooKeeper, async () => zooKeeperWorld(await ZooKeeperServer.start())],
-])('on %s', (_, isInstalled, startWorld) => {
+  ['Consul', consulPeer?.status === 'ready', async () => consulFixture(await ConsulServer.start())],
+  ['etcd', etcdPeer?.status === 'ready', async () => etcdFixture(await EtcdServer.start())],
+  ['ZooKeeper', hasZooKeeper, async () => zooKeeperFixture(await ZooKeeperServer.start())],
+])('on %s', (_, isInstalled, startFixture) => {
   it.runIf(isInstalled)(
     'a partition neither starts empty nor serves from one copy of three, resumes with two, and replaces the third',
     async () => {
-      await using world = await startWorld();
-      await using registry = (await world.open('user', { ttlMs })) as FolkmootRegistry;
-      await using servers = new LogServers(registry, {}, await sourceOn(world));
+      await using fixture = await startFixture();
+      await using registry = (await fixture.open('user', { ttlMs })) as FolkmootRegistry;
+      await using servers = new LogServers(registry, {}, await sourceOn(fixture));
       await servers.start(['a', 'b', 'c']);
       await using load = new CheckedLoad(registry, 1);
       await load.more(20);

@@ -1,11 +1,11 @@
-/** Plays a story of the simulator's property with real processes, and judges the outcome by the same rules. */
+/** Plays a scenario of the simulator's property with real processes, and judges the outcome by the same rules. */
 
 import assert from 'node:assert/strict';
 import { setTimeout as pass } from 'node:timers/promises';
 
 import type { PartitionStatus } from 'folkmoot/registry';
 
-import type { DiskFault, LogStory } from '../../support/example-logs/log-faults.ts';
+import type { DiskFault, LogScenario } from '../../support/example-logs/log-faults.ts';
 import { createNetwork } from '../../support/machine/namespaces.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { Ledger } from './ledger.ts';
@@ -16,7 +16,7 @@ import type { Backend } from './site.ts';
 const copies = 3;
 const patience = { deadlineMs: 300_000, everyMs: 1_000 };
 
-interface Stage {
+interface Fixture {
   readonly site: Site;
   readonly ledger: Ledger;
   /** Whether a disk has been lost since all partitions last had all their copies. */
@@ -24,37 +24,37 @@ interface Stage {
 }
 
 /** Returns the number of confirmed records. Throws if one is ever on no disk, or if the end is not in order. */
-export async function playLogStory(story: LogStory, backend: Backend): Promise<number> {
-  const { nodes, steps } = story;
+export async function playLogScenario(scenario: LogScenario, backend: Backend): Promise<number> {
+  const { nodes, steps } = scenario;
   const joins = steps.filter((step) => step.kind === 'add').length;
   await using network = await createNetwork(nodes.length + joins + 1);
   await using site = new Site(network, backend, nodes.length);
   if (backend === 'etcd') await site.startEtcd();
   for (const name of nodes) await site.add(name);
   using ledger = new Ledger(site.servers);
-  const stage = { site, ledger, hasLostDisk: false };
+  const fixture = { site, ledger, hasLostDisk: false };
   try {
-    await recover(stage);
+    await recover(fixture);
     await ledger.open();
     for (const step of steps) {
       ledger.isOneByOne = false;
-      await play(stage, step);
+      await play(fixture, step);
       ledger.assertOnSomeDisk();
     }
-    await recover(stage);
+    await recover(fixture);
     await ledger.close();
     await Promise.all(site.servers.map((server) => ledger.assertReadBy(server)));
-    await untilComplete(stage);
+    await untilComplete(fixture);
     return ledger.size;
   } catch (cause) {
     const outputs = site.servers.map(({ name, output }) => `${name}:\n${output}`);
-    throw new Error([String(cause), JSON.stringify(story), ...outputs].join('\n'), { cause });
+    throw new Error([String(cause), JSON.stringify(scenario), ...outputs].join('\n'), { cause });
   }
 }
 
-async function play(stage: Stage, step: LogStory['steps'][number]): Promise<void> {
-  const { site } = stage;
-  if ('server' in step) return playOnDisk(stage, step);
+async function play(fixture: Fixture, step: LogScenario['steps'][number]): Promise<void> {
+  const { site } = fixture;
+  if ('server' in step) return playOnDisk(fixture, step);
   if (step.kind === 'restart all') return restartAll(site, step);
   if (step.kind === 'pass') return pass(step.ms);
   if (step.kind === 'cut') return site.cut(step.nodes, step.way);
@@ -67,20 +67,20 @@ async function play(stage: Stage, step: LogStory['steps'][number]): Promise<void
 }
 
 async function playOnDisk(
-  stage: Stage,
+  fixture: Fixture,
   step: Extract<DiskFault, { server: number }>,
 ): Promise<void> {
-  const { servers } = stage.site;
+  const { servers } = fixture.site;
   const server = servers[step.server % servers.length] as Server;
   if (step.kind === 'fill disk') server.disk.fill();
   else if (step.kind === 'slow disk') server.disk.slowDown();
   else if (step.kind === 'lose disk') {
     // A confirmed record may be on only two disks, so one is lost at a time.
-    if (stage.hasLostDisk) {
-      await recover(stage);
-      await untilComplete(stage);
+    if (fixture.hasLostDisk) {
+      await recover(fixture);
+      await untilComplete(fixture);
     }
-    stage.hasLostDisk = true;
+    fixture.hasLostDisk = true;
     await server.crash();
     server.disk.wipe();
     await server.start();
@@ -112,7 +112,7 @@ async function restartAll(
 }
 
 /** Ends all cuts, makes room on the disks, starts all servers, and waits until all partitions are in place. */
-async function recover({ site, ledger }: Stage): Promise<void> {
+async function recover({ site, ledger }: Fixture): Promise<void> {
   const { servers } = site;
   ledger.isOneByOne = true;
   await site.heal();
@@ -126,7 +126,7 @@ async function recover({ site, ledger }: Stage): Promise<void> {
   ledger.assertOnSomeDisk();
 }
 
-async function untilComplete({ site, ledger }: Stage): Promise<void> {
+async function untilComplete({ site, ledger }: Fixture): Promise<void> {
   const isComplete = (): Promise<true> => {
     ledger.assertInEveryFile();
     return assertInPlace(site.servers);

@@ -9,7 +9,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import type { Schedule } from '../../../src/testing/index.ts';
 import { startReplicatedLog } from '../../support/example-logs/replicated-log.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { tellLogStory } from './log-story.ts';
+import { tellLogScenario } from './log-scenario.ts';
 
 /** The second mix lets a reset meet a connection that another fault holds up. */
 const mixes = [{ kinds: ['reset'] }, { kinds: ['reset', 'cut', 'pause', 'disturb'] }] as const;
@@ -64,7 +64,7 @@ it.each(mixes)(
   async (mix) => {
     const drawn = schedules({ nodes: 4, waitSecondsMax: 4, ...mix });
     const property = fc.property(drawn, async (schedule) => {
-      expect(await tellLogStory(schedule, { count: 3 })).toBeGreaterThan(0);
+      expect(await tellLogScenario(schedule, { count: 3 })).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: cases(50) });
   },

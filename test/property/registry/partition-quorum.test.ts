@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
-import { actions, playQuorumStory, settledMs } from './quorum-story.ts';
-import type { Outcome, QuorumStory, Step } from './quorum-story.ts';
+import { actions, playQuorumScenario, settledMs } from './quorum-scenario.ts';
+import type { Outcome, QuorumScenario, Step } from './quorum-scenario.ts';
 
 const step = fc.tuple(
   fc.constantFrom(...actions, 'start', 'cut', 'add'),
@@ -85,7 +85,7 @@ const rapid = fc.record({
     { minLength: 6, maxLength: 12 },
   ),
 });
-const stories = fc.oneof(
+const scenarios = fc.oneof(
   { arbitrary: anyFaults, weight: 5 },
   { arbitrary: rapid, weight: 3 },
   { arbitrary: cutDuringMove, weight: 2 },
@@ -100,11 +100,11 @@ const { random } = Math;
 beforeEach(() => void (Math.random = () => 0.5));
 afterEach(() => void (Math.random = random));
 
-/** Returns the sums of all stories. */
+/** Returns the sums of all scenarios. */
 async function assertNone(faults: 'staleReads' | 'needlessWaits'): Promise<Outcome['counts']> {
   const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0, merges: 0 };
-  const property = fc.property<[QuorumStory]>(stories, async (story) => {
-    const outcome = await playQuorumStory(story);
+  const property = fc.property<[QuorumScenario]>(scenarios, async (scenario) => {
+    const outcome = await playQuorumScenario(scenario);
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];
     expect(outcome[faults].slice(0, 1)).toEqual([]);

@@ -6,16 +6,16 @@ import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
-import { logStories } from '../../support/example-logs/log-faults.ts';
-import { tellLogStory } from './log-story.ts';
+import { logScenarios } from '../../support/example-logs/log-faults.ts';
+import { tellLogScenario } from './log-scenario.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly three servers', () => {
   it.each([
     { what: 'with the settings of the example', options: {}, faultsMax: 2, numRuns: 1 },
     { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
-    const property = fc.property(logStories(faultsMax), async (story) => {
-      expect(await tellLogStory(story, options)).toBeGreaterThan(0);
+    const property = fc.property(logScenarios(faultsMax), async (scenario) => {
+      expect(await tellLogScenario(scenario, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: cases(numRuns) });
   });
@@ -23,11 +23,11 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
   it.each(['isFull', 'isReadOnly'] as const)(
     'and still serves reads and reports the fault when its disks refuse writes (%s)',
     async (fault) => {
-      const confirmed = await tellLogStory(
+      const confirmed = await tellLogScenario(
         { nodes: ['a', 'b', 'c'], seed: 1, steps: [] },
         {
           count: 1,
-          async scene({ cluster, ledger, diskOf }) {
+          async prelude({ cluster, ledger, diskOf }) {
             await cluster.until(() => ledger.confirmed.size === 1);
             const report = () => cluster.apps.get('a')?.status()?.partitions[0];
             diskOf('b')[fault] = true;
@@ -51,13 +51,13 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
       { kind: 'planned restart', server: 1 },
       { kind: 'lose disk', server: 2 },
     ] as const;
-    const story = { nodes: ['n1', 'n2', 'n3'], seed: 1, steps };
-    expect(await tellLogStory(story, { count: 6 })).toBeGreaterThan(0);
+    const scenario = { nodes: ['n1', 'n2', 'n3'], seed: 1, steps };
+    expect(await tellLogScenario(scenario, { count: 6 })).toBeGreaterThan(0);
   });
 
   it('when the server without seeds returns empty between two crashes', async () => {
     const schedule = Schedule.parse(`4 servers; n1 stops; 10 s pass; n1 starts again; n2 crashes;
       n3 crashes; 1 s pass (seed 797472008)`);
-    expect(await tellLogStory(schedule, { count: 6 })).toBeGreaterThan(0);
+    expect(await tellLogScenario(schedule, { count: 6 })).toBeGreaterThan(0);
   });
 });

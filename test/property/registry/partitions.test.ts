@@ -9,14 +9,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
 import { waits } from '../../support/runner/waits.ts';
-import { actions, names, Stage } from './partition-story.ts';
+import { actions, names, Fixture } from './partition-scenario.ts';
 
 const step = fc.tuple(
   fc.constantFrom(...names),
   fc.constantFrom(...actions),
   waits(1_000, 3_000, 12_000),
 );
-const stories = fc.record({
+const scenarios = fc.record({
   copies: fc.constantFrom(1, 2, 3),
   lagsMs: fc.tuple(...names.map(() => fc.constantFrom(1, 50, 400))),
   steps: fc.array(step, { maxLength: 12, size: 'max' }),
@@ -25,16 +25,16 @@ const stories = fc.record({
 const { random } = Math;
 afterEach(() => void (Math.random = random));
 
-async function assertStories(numRuns: number): Promise<void> {
+async function assertScenarios(numRuns: number): Promise<void> {
   // The back-off of the calls has jitter.
   Math.random = () => 0.5;
   let [releases, wipes] = [0, 0];
-  const property = fc.property(stories, async (story) => {
-    const stage = new Stage(story);
-    await stage.play();
-    expect(stage.counts.confirmed).toBeGreaterThan(0);
-    releases += stage.counts.releases;
-    wipes += stage.counts.wipes;
+  const property = fc.property(scenarios, async (scenario) => {
+    const fixture = new Fixture(scenario);
+    await fixture.play();
+    expect(fixture.counts.confirmed).toBeGreaterThan(0);
+    releases += fixture.counts.releases;
+    wipes += fixture.counts.wipes;
   });
   await fc.assert(property, { numRuns: cases(numRuns) });
   expectOverall(() => expect([releases > numRuns, wipes > 0]).toEqual([true, true]));
@@ -47,10 +47,10 @@ describe('partitions keep every record while calls fail, hang or are slow, and s
       ['b', 'cut off two', 12_000],
       ['c', 'works', 12_000],
     ] as const;
-    const stage = new Stage({ copies: 3, lagsMs: [1, 1, 1, 1], steps });
-    await expect(stage.play()).resolves.toBeUndefined();
+    const fixture = new Fixture({ copies: 3, lagsMs: [1, 1, 1, 1], steps });
+    await expect(fixture.play()).resolves.toBeUndefined();
   });
 
-  it('(50 stories)', () => assertStories(50));
-  it('(400 stories)', { tags: 'long' }, () => assertStories(400));
+  it('(50 scenarios)', () => assertScenarios(50));
+  it('(400 scenarios)', { tags: 'long' }, () => assertScenarios(400));
 });

@@ -204,14 +204,14 @@ describe('with three copies', () => {
   it.for([
     { resting: 'ab', dead: '' },
     { resting: 'a', dead: 'b' },
-  ])('the partitions move if two holders are in maintenance or dead: %j', async (scene) => {
+  ])('the partitions move if two holders are in maintenance or dead: %j', async (scenario) => {
     const setting = { nodes: [...abc, 'd', 'e'], copies: 3 };
     const { cluster, all, holdersOf, read, write } = await diskCluster(setting);
     write('confirmed');
-    for (const name of scene.resting) {
+    for (const name of scenario.resting) {
       await cluster.call(name, ({ registry }) => registry.maintenance(true));
     }
-    for (const name of scene.dead) cluster.crash(name);
+    for (const name of scenario.dead) cluster.crash(name);
     await cluster.run(25_000);
     expect(all.map((one) => holdersOf(one).sort().join(''))).toEqual(all.map(() => 'cde'));
     expect(all.flatMap((one) => read('e', one))).toEqual(all.map(() => 'confirmed'));

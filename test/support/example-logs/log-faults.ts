@@ -39,7 +39,7 @@ export interface Outage {
   readonly ms: number;
 }
 
-export interface LogStory {
+export interface LogScenario {
   /** Played first. Only the simulator plays them. */
   readonly outages?: readonly Outage[];
   readonly nodes: readonly string[];
@@ -69,7 +69,7 @@ const diskFault: Arbitrary<DiskFault> = fc.oneof(
 );
 
 /** The waits reach beyond the grace period of 10 s, so that some servers return within it and some too late. */
-function serverFaults(faultsMax: number): Arbitrary<LogStory> {
+function serverFaults(faultsMax: number): Arbitrary<LogScenario> {
   const kinds = ['add', 'stop', 'crash', 'cut'] as const;
   return schedules({ nodes: { min: 3, max: 4 }, kinds, faultsMax, waitSecondsMax: 20 });
 }
@@ -80,20 +80,20 @@ function diskFaults(faultsMax: number): Arbitrary<readonly PlacedFault[]> {
 }
 
 function merged([{ nodes, seed, steps: faults }, more]: [
-  LogStory,
+  LogScenario,
   readonly PlacedFault[],
-]): LogStory {
+]): LogScenario {
   const steps = [...faults];
   for (const { fault, at } of more) steps.splice(at % (steps.length + 1), 0, fault);
   return { nodes, seed, steps };
 }
 
-export function logStories(faultsMax: number): Arbitrary<LogStory> {
+export function logScenarios(faultsMax: number): Arbitrary<LogScenario> {
   return fc.tuple(serverFaults(faultsMax), diskFaults(faultsMax)).map(merged);
 }
 
 /** Each kind once. Some outages end before the others have noticed them, and some after the data has moved. */
-export function outageStories(servers: number): Arbitrary<LogStory> {
+export function outageScenarios(servers: number): Arbitrary<LogScenario> {
   const outageOf = (kind: Outage['kind']): Arbitrary<Outage> =>
     fc.record({
       kind: fc.constant(kind),
@@ -108,9 +108,9 @@ export function outageStories(servers: number): Arbitrary<LogStory> {
   });
 }
 
-/** For real processes, which have time for few stories. */
-export function logStoriesWithEveryFault(): Arbitrary<LogStory> {
-  const has = (steps: LogStory['steps'], ...kinds: readonly string[]): boolean =>
+/** For real processes, which have time for few scenarios. */
+export function logStoriesWithEveryFault(): Arbitrary<LogScenario> {
+  const has = (steps: LogScenario['steps'], ...kinds: readonly string[]): boolean =>
     kinds.every((kind) => steps.map(kindOf).includes(kind));
   const ofServers = serverFaults(6).filter(({ steps }) =>
     has(steps, 'add', 'stop', 'crash', 'cut'),
@@ -125,7 +125,7 @@ export function logStoriesWithEveryFault(): Arbitrary<LogStory> {
     ),
   );
   // A bad disk has an effect only if its server runs, or loads, afterwards.
-  const usesBadDisks = ({ steps }: LogStory): boolean =>
+  const usesBadDisks = ({ steps }: LogScenario): boolean =>
     has(steps.slice(0, steps.map(kindOf).lastIndexOf('restart all')), 'fill disk', 'slow disk');
   return fc.tuple(ofServers, ofDisks).map(merged).filter(usesBadDisks);
 }

@@ -1,6 +1,6 @@
 /**
  * Runs the real code of partitions on a registry that only passes records on, in virtual time. Without gossip and HTTP,
- * a scene takes about a millisecond.
+ * a scenario takes about a millisecond.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Checks the rules of `agreement.ts` in every reachable state of small scenes, and shows that each rule is needed. */
+/** Checks the rules of `agreement.ts` in every reachable state of small scenarios, and shows that each rule is needed. */
 // @module-tag long
 
 import { readFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { compileFunction } from 'node:vm';
 import { expect, it } from 'vitest';
 
-interface Scene {
+interface Scenario {
   readonly ballots: readonly (readonly [epoch: number, round: number, next: string])[];
 }
 
@@ -16,13 +16,13 @@ const { explore } = (await load('explore.mjs')) as {
   explore(
     this: void,
     rules: unknown,
-    scene: Scene,
+    scenario: Scenario,
     broken?: string,
   ): { trace?: string[]; top?: number };
 };
-const { scenes, removals } = (await load('scenes.mjs')) as {
-  scenes: Record<string, Scene>;
-  removals: Record<string, { scene: Scene; from?: string; to?: string; broken?: string }>;
+const { scenarios, removals } = (await load('scenarios.mjs')) as {
+  scenarios: Record<string, Scenario>;
+  removals: Record<string, { scenario: Scenario; from?: string; to?: string; broken?: string }>;
 };
 
 const path = new URL('../../../../src/registry/partitions/agreement.ts', import.meta.url);
@@ -38,22 +38,22 @@ function rulesWith(from = '', to = ''): unknown {
   return (compileFunction(body) as () => unknown)();
 }
 
-it.for(Object.entries(scenes))(
+it.for(Object.entries(scenarios))(
   'no read misses a confirmed record, and no epoch has two groups: %s',
   { timeout },
-  ([, scene]) => {
-    const { trace, top } = explore(rulesWith(), scene);
+  ([, scenario]) => {
+    const { trace, top } = explore(rulesWith(), scenario);
     expect(trace).toBeUndefined();
-    // A scene in which the last move cannot happen would prove nothing.
-    expect(top).toBe(Math.max(...scene.ballots.map(([epoch]) => epoch)) + 1);
+    // A scenario in which the last move cannot happen would prove nothing.
+    expect(top).toBe(Math.max(...scenario.ballots.map(([epoch]) => epoch)) + 1);
   },
 );
 
 it.for(Object.entries(removals))(
   'the explorer finds a fault without: %s',
   { timeout },
-  ([, { scene, from, to, broken = '' }]) => {
-    const { trace } = explore(rulesWith(from, to), scene, broken);
+  ([, { scenario, from, to, broken = '' }]) => {
+    const { trace } = explore(rulesWith(from, to), scenario, broken);
     expect(trace?.at(-1)).toMatch(/a read without the record|two groups for one epoch/);
   },
 );

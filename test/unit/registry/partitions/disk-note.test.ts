@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 
 import { encodeNote, parseNote } from '../../../../src/registry/partitions/disk-note.ts';
-import { play } from './scene.ts';
-import type { Step } from './scene.ts';
+import { play } from './scenario.ts';
+import type { Step } from './scenario.ts';
 
 const fixtureOf = (name: string): string =>
   readFileSync(new URL(`../../../fixtures/notes/${name}`, import.meta.url), 'utf8');

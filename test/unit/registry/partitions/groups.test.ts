@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import type { Disk } from '../../../support/partitions/disk-fleet.ts';
-import { play } from './scene.ts';
+import { play } from './scenario.ts';
 import { all, site } from './site.ts';
 
 // The back-off of the calls has jitter.
@@ -103,12 +103,12 @@ describe('founding', () => {
 
   describe('from notes of version 1', () => {
     function upgraded() {
-      const scene = site();
+      const scenario = site();
       for (const name of 'abc') {
-        scene.fill(name);
-        scene.remember(name, 'abc');
+        scenario.fill(name);
+        scenario.remember(name, 'abc');
       }
-      return scene;
+      return scenario;
     }
 
     it('waits for all disks, names the missing one, and takes it under a new name', async () => {
@@ -236,8 +236,8 @@ describe('founding', () => {
     ['a held earlier, b held onDisk', false],
     ['a held', false],
   ])('beside %s is refused: %s', async (see, isRefused) => {
-    const scene = play([{ before: see }]).then(() => '', String);
-    expect((await scene).includes('stop them all')).toBe(isRefused);
+    const scenario = play([{ before: see }]).then(() => '', String);
+    expect((await scenario).includes('stop them all')).toBe(isRefused);
   });
 });
 

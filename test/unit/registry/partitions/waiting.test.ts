@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { play } from './scene.ts';
-import type { Step } from './scene.ts';
+import { play } from './scenario.ts';
+import type { Step } from './scenario.ts';
 
 const away = (ms: number): Step => ({ see: 'a old', ms });
 const back = (ms: number, acquire: 'hangs' | 'works' = 'hangs'): Step => ({

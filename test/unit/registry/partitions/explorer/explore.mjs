@@ -1,4 +1,4 @@
-// Visits every reachable state of a scene, breadth-first. One record is written, and then read.
+// Visits every reachable state of a scenario, breadth-first. One record is written, and then read.
 //
 // Each holder answers at its own time, and a write's answer may come long after it was stored. All `asked` lists are
 // followed at once. The client demands nothing but the quorums. A `sync` sends only what the sender had when its fence
@@ -50,9 +50,11 @@ function requestsOf(rules, nodes) {
 }
 
 /** Returns the steps to a fault as `trace`, or else the highest epoch as `top`. `broken` is set if a rule is taken out. */
-export function explore(rules, scene, broken) {
-  const protocol = protocolOf(rules, scene, broken);
-  const nodes = [...new Set([...scene.disks.toLowerCase(), ...Object.values(scene.renames ?? {})])];
+export function explore(rules, scenario, broken) {
+  const protocol = protocolOf(rules, scenario, broken);
+  const nodes = [
+    ...new Set([...scenario.disks.toLowerCase(), ...Object.values(scenario.renames ?? {})]),
+  ];
   const requests = requestsOf(rules, nodes);
   const edges = [];
   // `data` has a bit for each disk with the record. `late` is a disk that has stored it and has yet to answer, plus 1.
@@ -97,7 +99,7 @@ export function explore(rules, scene, broken) {
       if (row.copy !== 'whole' && !isLate) continue;
       // A read that meets the record is right.
       if (isRead && data & (1 << at)) continue;
-      if (scene.answersLate && !isRead && late === 0)
+      if (scenario.answersLate && !isRead && late === 0)
         visit(keyOf(state, data | (1 << at), 0, request, at + 1), at, 'stores the record');
       const next = requests.answer(request, self, now, row);
       if (next < 0) continue;
@@ -117,14 +119,14 @@ export function explore(rules, scene, broken) {
   const queue = new Queue();
   queue.add(0, -1);
   // An inherited record may be on any one disk.
-  if (scene.epoch === 0)
+  if (scenario.epoch === 0)
     for (const [at, disk] of protocol.disks.entries())
       if (protocol.isReplica(disk)) queue.add(keyOf(0, 1 << at, 1, 0, 0), -1);
   let at = 0;
   const visit = (key) => queue.add(key, at);
   for (; at < queue.size; at += 1) {
     const fault = step(queue.keys[at], visit);
-    // A broken rule can make a scene endless.
+    // A broken rule can make a scenario endless.
     if (broken !== undefined && edges.length > 150_000) break;
     if (fault === undefined) continue;
     const trace = [fault];

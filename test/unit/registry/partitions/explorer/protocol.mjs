@@ -1,4 +1,4 @@
-// The steps that the disks of a scene can take. A disk may hear any mix of the rows that the others have ever published.
+// The steps that the disks of a scenario can take. A disk may hear any mix of the rows that the others have ever published.
 import { memo, subsetsOf, Table } from './tables.mjs';
 
 /** `a` is the disk a under the node a. `A` is an unused disk that replaces it. `?a` is a as a witness, and `a>x` is a under the node x. */
@@ -7,9 +7,9 @@ const memberOf = (word) =>
 const groupOf = (text) => text.split(' ').map(memberOf).sort();
 
 /** The protocol without the record: a graph whose edges say how they move or delete data. */
-export function protocolOf(rules, scene, broken) {
-  const disks = [...scene.disks];
-  const ballots = scene.ballots.map(([epoch, round, next]) => ({
+export function protocolOf(rules, scenario, broken) {
+  const disks = [...scenario.disks];
+  const ballots = scenario.ballots.map(([epoch, round, next]) => ({
     epoch,
     round,
     next: groupOf(next),
@@ -27,7 +27,7 @@ export function protocolOf(rules, scene, broken) {
       isFenced: isFenced || undefined,
     });
   const row = (id) => rows.values[id];
-  const first = { ...rules.unknownRow, epoch: scene.epoch ?? 1, group: groupOf(scene.group) };
+  const first = { ...rules.unknownRow, epoch: scenario.epoch ?? 1, group: groupOf(scenario.group) };
   const isReplica = (disk) => rules.hasDisk(rules.replicasOf(first.group), `${disk}@`);
   const [appended, heards, noPast] = [new Map(), new Map(), pasts.idOf([])];
   const withRow = (past, id) =>
@@ -42,7 +42,7 @@ export function protocolOf(rules, scene, broken) {
   // For each disk: self (undefined unless it runs), its row, its saved row, all that it has published, and the call that it runs.
   const start = disks.map((disk) => {
     const isUnborn = disk !== disk.toLowerCase();
-    const copy = isReplica(disk) && !scene.isNew ? 'whole' : 'none';
+    const copy = isReplica(disk) && !scenario.isNew ? 'whole' : 'none';
     const id = rowId(isUnborn ? rules.unknownRow : { ...first, copy });
     const past = pasts.idOf(isUnborn ? [] : [id]);
     return {
@@ -59,7 +59,7 @@ export function protocolOf(rules, scene, broken) {
       all.map((d) => `${d.self ?? ''} ${d.now} ${d.saved} ${d.past} ${d.call ?? ''}`).join() +
         faults,
     );
-  stateId(start, scene.faults ?? 0);
+  stateId(start, scenario.faults ?? 0);
 
   /** What the rules yield for each mix of rows. Rows of other epochs matter only one at a time. */
   function outcomesOf(self, id, all) {
@@ -119,7 +119,7 @@ export function protocolOf(rules, scene, broken) {
         const { epoch, group, copy } = row(learnt);
         // The worst case for a copy that no longer counts is that it is released at once.
         const isKept = copy === 'whole' || (copy === 'none' && now.copy === 'none' && !disk.call);
-        const change = save(row(learnt), !scene.savesLate);
+        const change = save(row(learnt), !scenario.savesLate);
         if (broken === 'old acquire' && disk.call === 'copied') change.call = 'copied';
         add(`learns ${epoch}: ${group}`, change, isKept || change.call ? {} : { clears: true });
       }
@@ -145,7 +145,7 @@ export function protocolOf(rules, scene, broken) {
         now.copy !== 'whole' &&
         disk.call === undefined &&
         isNamed &&
-        (out.mayJoin || scene.acquiresEarly)
+        (out.mayJoin || scenario.acquiresEarly)
       ) {
         for (const source of rules.sourcesOf(now)) {
           const from = servingAt(rules.nodeOf(source));
@@ -161,7 +161,7 @@ export function protocolOf(rules, scene, broken) {
         const wanted = rules.replicasOf(now.promised.next);
         for (const sent of subsetsOf(wanted.filter((one) => out.receivers.has(one)))) {
           const targets = sent.map((one) => servingAt(rules.nodeOf(one)));
-          if (targets.includes(-1) || wanted.length - sent.length > (scene.skips ?? 0)) continue;
+          if (targets.includes(-1) || wanted.length - sent.length > (scenario.skips ?? 0)) continue;
           const into =
             broken === 'no sync' ? 0 : targets.reduce((bits, one) => bits | (1 << one), 0);
           add(
@@ -175,21 +175,21 @@ export function protocolOf(rules, scene, broken) {
         const sent = disk.call.slice(3).split(',').filter(Boolean);
         add('votes', save(rules.vote(now, sent), broken !== 'unsaved vote'));
       }
-      if (scene.crashes && (disk.now !== disk.saved || disk.call)) {
+      if (scenario.crashes && (disk.now !== disk.saved || disk.call)) {
         // `stored` tells a restarted disk that a copy has been released.
         const back = now.copy === 'whole' ? row(disk.saved) : rules.lose(row(disk.saved));
         add('crashes', { now: rowId(back), saved: rowId(back), call: undefined }, {}, 1);
       }
-      if (scene.damages?.includes(disks[at]) && now.copy === 'whole')
+      if (scenario.damages?.includes(disks[at]) && now.copy === 'whole')
         add('loses its copy', save(rules.lose(now)), { clears: true }, 1);
-      if (scene.renames?.[disks[at]] && self === memberOf(disks[at]))
+      if (scenario.renames?.[disks[at]] && self === memberOf(disks[at]))
         add(
           'gets a new name',
-          { self: `${disks[at]}@${scene.renames[disks[at]]}`, now: disk.saved, call: undefined },
+          { self: `${disks[at]}@${scenario.renames[disks[at]]}`, now: disk.saved, call: undefined },
           {},
           1,
         );
-      if (scene.wipes?.includes(disks[at])) {
+      if (scenario.wipes?.includes(disks[at])) {
         const heir = disks.indexOf(disks[at].toUpperCase());
         const born = {
           ...all[heir],

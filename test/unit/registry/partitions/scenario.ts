@@ -8,7 +8,7 @@ type Call = 'acquire' | 'sync' | 'release';
 /** A slow call takes 5 s. A call that hangs ends when it is aborted, and a deaf one only after 100 s. */
 type Manner = 'works' | 'fails' | 'slow' | 'hangs' | 'deaf';
 
-/** Changes the scene, and then lets `ms` pass, by default 3 s. */
+/** Changes the scenario, and then lets `ms` pass, by default 3 s. */
 export interface Step extends Partial<Record<Call, Manner>> {
   /** The other instances, as for `instancesOf`. */
   readonly see?: string;

@@ -40,7 +40,7 @@ export const actions = [
 /** `pick` chooses a server. For a cut, its bits choose several. */
 export type Step = readonly [action: (typeof actions)[number], pick: number, waitMs: number];
 
-export interface QuorumStory extends Omit<FleetOptions, 'count'> {
+export interface QuorumScenario extends Omit<FleetOptions, 'count'> {
   /** The servers at the start, beyond `copies`. */
   readonly spare: number;
   /** The time before the first step. By default, the cluster has long been created by then. */
@@ -63,32 +63,32 @@ export const settledMs = 30_000;
 const all = [0, 1, 2];
 const disksMax = 9;
 
-export async function playQuorumStory(story: QuorumStory): Promise<Outcome> {
-  const stage = new Stage(story);
-  await stage.play();
-  return stage.outcome;
+export async function playQuorumScenario(scenario: QuorumScenario): Promise<Outcome> {
+  const fixture = new Fixture(scenario);
+  await fixture.play();
+  return fixture.outcome;
 }
 
-class Stage {
+class Fixture {
   readonly outcome: Outcome = {
     staleReads: [],
     needlessWaits: [],
     counts: { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0, merges: 0 },
   };
-  readonly #story: QuorumStory;
+  readonly #scenario: QuorumScenario;
   readonly #fleet: DiskFleet;
   readonly #confirmed = all.map((): number[] => []);
   #step = 'the start';
   #hasLostData = false;
   #hasGivenUp = false;
 
-  constructor(story: QuorumStory) {
-    this.#story = story;
-    this.#fleet = new DiskFleet({ ...story, count: all.length });
+  constructor(scenario: QuorumScenario) {
+    this.#scenario = scenario;
+    this.#fleet = new DiskFleet({ ...scenario, count: all.length });
   }
 
   async play(): Promise<void> {
-    const { copies, spare, startMs = 8_000, steps } = this.#story;
+    const { copies, spare, startMs = 8_000, steps } = this.#scenario;
     for (let made = 0; made < copies + spare; made += 1) await this.#fleet.add();
     await this.#pass(startMs);
     const recovery: Step[] = [
@@ -100,10 +100,10 @@ class Stage {
       this.#step = `step ${at} (${action})`;
       await this.#act(action, pick);
       await this.#pass(waitMs);
-      if (waitMs >= settledMs) this.#demandHolders();
+      if (waitMs >= settledMs) this.#requireHolders();
     }
     if (this.#hasLostData) await this.#act('give up', 0).then(() => this.#pass(2 * settledMs));
-    for (const partition of all) this.#demandAllCopies(partition);
+    for (const partition of all) this.#requireAllCopies(partition);
     this.outcome.counts.merges = Number(this.#fleet.clusters.size > 1);
     for (const file of this.#fleet.trustedHalves)
       this.outcome.staleReads.push(`a crash would have let the half-copied file ${file} serve`);
@@ -226,7 +226,7 @@ class Stage {
     else this.#stop(disk, true);
     this.outcome.counts.allowedStops += 1;
     await this.#pass(settledMs);
-    for (const partition of served) this.#demandHolder(partition);
+    for (const partition of served) this.#requireHolder(partition);
   }
 
   /** The latest row in any note. */
@@ -236,7 +236,7 @@ class Stage {
   }
 
   /** A partition has a holder where most of its group is, and elsewhere its replicas name a disk that they do not reach. */
-  #demandHolders(): void {
+  #requireHolders(): void {
     const { running, network, clusters } = this.#fleet;
     if (clusters.size !== 1 || this.#hasLostData || this.#hasGivenUp) return;
     for (const partition of all) {
@@ -252,7 +252,7 @@ class Stage {
         const members = near.filter((disk) => isIn(row.group, disk));
         if (members.length >= majorityOf(row.group) && row.missed.length === 0) {
           this.outcome.counts.majorities += 1;
-          this.#demandHolder(partition);
+          this.#requireHolder(partition);
         }
         const { holders, awaited, reason } = server.partitions.status()!.partitions[partition]!;
         // A founder that was cut off before it heard the last signature knows no group yet.
@@ -268,10 +268,10 @@ class Stage {
   }
 
   /** With all disks back and sound, nothing waits or moves, each holder has each record, and the claims have no rows. */
-  #demandAllCopies(partition: number): void {
+  #requireAllCopies(partition: number): void {
     const { needlessWaits, staleReads } = this.outcome;
     const holders = this.#fleet.holdersOf(partition);
-    const { copies } = this.#story;
+    const { copies } = this.#scenario;
     if (holders.length !== copies)
       needlessWaits.push(`at the end, partition ${partition} has ${holders.length} holders`);
     const asked = holders.map(({ name }) => name);
@@ -287,7 +287,7 @@ class Stage {
     }
   }
 
-  #demandHolder(partition: number): void {
+  #requireHolder(partition: number): void {
     if (this.#fleet.holdersOf(partition).length > 0) return;
     this.outcome.needlessWaits.push(`after ${this.#step}, partition ${partition} has no holder`);
   }

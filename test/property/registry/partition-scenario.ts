@@ -23,7 +23,7 @@ export const actions = [
   'cut off two',
 ] as const;
 
-export interface PartitionStory {
+export interface PartitionScenario {
   readonly copies: number;
   /** How late each server hears of the others. */
   readonly lagsMs: readonly number[];
@@ -37,9 +37,9 @@ export interface PartitionStory {
 const all = [0, 1];
 const groups = names.flatMap((one, at) => names.slice(at).map((other): string[] => [one, other]));
 
-export class Stage {
+export class Fixture {
   readonly counts = { releases: 0, wipes: 0, confirmed: 0 };
-  readonly #story: PartitionStory;
+  readonly #scenario: PartitionScenario;
   readonly #time = new Time();
   readonly #running = new Map<string, Server>();
   readonly #published = new Map<string, ServiceInstance>();
@@ -54,14 +54,14 @@ export class Stage {
   #serial = 0;
   #diskLostAt = -Infinity;
 
-  constructor(story: PartitionStory) {
-    this.#story = story;
+  constructor(scenario: PartitionScenario) {
+    this.#scenario = scenario;
   }
 
   async play(): Promise<void> {
     for (const name of names.slice(0, 3)) await this.#start(name);
     await this.#pass(4_000);
-    for (const [name, action, ms] of this.#story.steps) {
+    for (const [name, action, ms] of this.#scenario.steps) {
       await this.#act(name, action);
       await this.#pass(ms);
     }
@@ -73,7 +73,7 @@ export class Stage {
     assert.deepEqual(this.#findings, []);
     for (const { partition, holders, reason } of this.#status([])!.partitions) {
       const storing = names.filter((name) => this.#files.has(name + partition));
-      assert.deepEqual([reason, holders, holders.length], ['', storing, this.#story.copies]);
+      assert.deepEqual([reason, holders, holders.length], ['', storing, this.#scenario.copies]);
       for (const record of this.#confirmed[partition]!)
         assert.deepEqual(this.#having(partition, record), holders);
     }
@@ -125,7 +125,10 @@ export class Stage {
     const running = this.#running.get(name);
     running?.freeze(false);
     if (running) return running.change({ status: 'passing', nodeStatus: 'alive' });
-    const server = new Server(this.#time, name, { count: all.length, copies: this.#story.copies });
+    const server = new Server(this.#time, name, {
+      count: all.length,
+      copies: this.#scenario.copies,
+    });
     this.#running.set(name, server);
     server.see(this.#othersSeenBy(name));
     server.onPublish = (instance) => {
@@ -171,7 +174,7 @@ export class Stage {
       const server = this.#running.get(name);
       const others = this.#othersSeenBy(name);
       if (server && name !== from)
-        this.#time.after(this.#story.lagsMs[at]!, () => server.see(others));
+        this.#time.after(this.#scenario.lagsMs[at]!, () => server.see(others));
     }
   }
 
@@ -193,7 +196,7 @@ export class Stage {
     this.#files.delete(name + partition);
     this.counts.releases += 1;
     // The news of a lost disk may still be on its way.
-    const needed = this.#time.now() - this.#diskLostAt < 1_000 ? 1 : this.#story.copies;
+    const needed = this.#time.now() - this.#diskLostAt < 1_000 ? 1 : this.#scenario.copies;
     if (records.every((record) => this.#having(partition, record).length >= needed)) return;
     this.#findings.push(`${name} releases ${partition} too early, at ${this.#time.now()} ms`);
   }
@@ -226,7 +229,7 @@ export class Stage {
           this.#areConnected(through.instance.node, node) &&
           this.#manners.get(node) !== 'fails',
       );
-    if (reached.length <= this.#story.copies / 2) return;
+    if (reached.length <= this.#scenario.copies / 2) return;
     for (const name of reached) {
       const { partitions } = this.#running.get(name)!;
       this.#store(name, partition, [record]);

@@ -87,7 +87,7 @@ const asleep = {
 };
 const inherited = { disks: 'abc', group: 'a b c', epoch: 0, ballots: [[0, 1, 'a b']] };
 
-export const scenes = {
+export const scenarios = {
   'one move, with late answers, a crash and unsaved learning': move,
   'two members replaced at once': { disks: 'abcde', group: 'a b c', ballots: [[1, 1, 'a d e']] },
   'three rival ballots': {
@@ -157,72 +157,78 @@ export const scenes = {
 // Each either replaces a text in agreement.ts, or breaks a duty of the caller.
 export const removals = {
   'the fence during the sync': {
-    scene: move,
+    scenario: move,
     from: 'if (row.isFenced && row.promised) groups.push(row.promised.next);',
   },
-  'the fence after the vote': { scene: move, from: 'if (row.voted) groups.push(row.voted.next);' },
+  'the fence after the vote': {
+    scenario: move,
+    from: 'if (row.voted) groups.push(row.voted.next);',
+  },
   'strangers raise the quorum': {
-    scene: move,
+    scenario: move,
     from: 'return strangers + needed;',
     to: 'return needed;',
   },
-  'the sync before a vote': { scene: move, broken: 'no sync' },
-  'a vote is saved': { scene: move, broken: 'unsaved vote' },
-  'a promise is saved': { scene: rivals, broken: 'unsaved promise' },
+  'the sync before a vote': { scenario: move, broken: 'no sync' },
+  'a vote is saved': { scenario: move, broken: 'unsaved vote' },
+  'a promise is saved': { scenario: rivals, broken: 'unsaved promise' },
   'promises only rise': {
-    scene: rivals,
+    scenario: rivals,
     from: 'compareBallots(ballot, row.promised) <= 0',
     to: 'compareBallots(ballot, row.promised) === 0',
   },
   'earlier votes bind': {
-    scene: rivals,
+    scenario: rivals,
     from: 'voted === undefined || voted.next.join() === promised.next.join()',
     to: 'true',
   },
-  'a majority promises': { scene: rivals, from: '.slice(majorityOf(row.group) - 1)', to: '' },
+  'a majority promises': { scenario: rivals, from: '.slice(majorityOf(row.group) - 1)', to: '' },
   'a majority votes': {
-    scene: witness,
+    scenario: witness,
     from: 'if (votersAmong(row.group).length < majorityOf(row.group)) continue;',
   },
   'enough voters have a copy': {
-    scene: bad,
+    scenario: bad,
     from: 'replicas.length - majorityOf(replicas) + 1',
     to: '1',
   },
-  'a missed member is lost': { scene: skipped, from: "if (hasDisk(missed, self)) copy = 'lost';" },
+  'a missed member is lost': {
+    scenario: skipped,
+    from: "if (hasDisk(missed, self)) copy = 'lost';",
+  },
   'a leaver stops': {
-    scene: asleep,
+    scenario: asleep,
     from: "if (!hasDisk(replicasOf(group), self)) copy = 'none';",
   },
   'a lost copy waits for the next epoch': {
-    scene: newBad,
+    scenario: newBad,
     from: "copy: 'lost', isFenced",
     to: "copy: 'none', isFenced",
   },
   'a receiver is whole in this epoch': {
-    scene: back,
+    scenario: back,
     from: "rowsOf([member], row, received)[0]?.copy === 'whole'",
     to: 'true',
   },
-  'a new copy acquires': { scene: back, broken: 'no acquire' },
-  'it acquires in this epoch': { scene: asleep, broken: 'old acquire' },
+  'a new copy acquires': { scenario: back, broken: 'no acquire' },
+  'it acquires in this epoch': { scenario: asleep, broken: 'old acquire' },
   'it waits for promises': {
-    scene: oldEpoch,
+    scenario: oldEpoch,
     from: '=== true && isSafe(row, received)',
     to: '=== true',
   },
   'a reused name answers too many': {
-    scene: wiped,
+    scenario: wiped,
     from: 'if (row.group.some(isOther)) return tooMany;',
   },
   'all inherited copies answer': {
-    scene: inherited,
+    scenario: inherited,
     from: 'at === 0 && row.epoch === epochs.inherited',
     to: 'false',
   },
   'all inherited copies vote': {
-    scene: inherited,
+    scenario: inherited,
     from: 'if (row.epoch === epochs.inherited) return replicas.length;',
   },
-  'the assumption about slow writes': { scene: wiped, broken: 'slow write' },
+  'the assumption about slow writes': { scenario: wiped, broken: 'slow write' },
 };

@@ -1,4 +1,4 @@
-/** examples/partitioned-log.mjs with real processes, networks and file systems. `FOLKMOOT_SEED` draws other stories. */
+/** examples/partitioned-log.mjs with real processes, networks and file systems. `FOLKMOOT_SEED` draws other scenarios. */
 // @module-tag long
 // @module-tag heavy
 
@@ -6,12 +6,12 @@ import { describe, expect, it } from 'vitest';
 
 import { logStoriesWithEveryFault } from '../../support/example-logs/log-faults.ts';
 import { draw } from '../../support/runner/draws.ts';
-import type { LogStory } from '../../support/example-logs/log-faults.ts';
+import type { LogScenario } from '../../support/example-logs/log-faults.ts';
 import { etcdPeer } from '../../support/servers/etcd-server.ts';
 import { hasNamespaces } from '../../support/machine/peers.ts';
 import { seedOr } from '../../support/runner/seed.ts';
 import { canMount } from './disk.ts';
-import { playLogStory } from './play.ts';
+import { playLogScenario } from './play.ts';
 
 const seed = seedOr(10);
 
@@ -24,10 +24,10 @@ describe
         it.skipIf(backend === 'etcd' && etcdPeer?.status !== 'ready')(
           `always has every confirmed record on a disk, and in the end on exactly three, on ${backend}`,
           async () => {
-            const story = (await draw(logStoriesWithEveryFault(), { seed, numRuns: 2 }))[
+            const scenario = (await draw(logStoriesWithEveryFault(), { seed, numRuns: 2 }))[
               at
-            ] as LogStory;
-            expect(await playLogStory(story, backend)).toBeGreaterThan(50);
+            ] as LogScenario;
+            expect(await playLogScenario(scenario, backend)).toBeGreaterThan(50);
           },
           900_000,
         );

@@ -6,7 +6,7 @@ import type { Partitions, OwnOptions, PartitionsOptions } from '../../../src/reg
 import { hasDisk, replicasOf } from '../../../src/registry/partitions/agreement.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { Fault, TestCluster } from '../../../src/testing/index.ts';
-import type { DiskFault, LogStory, Outage } from '../../support/example-logs/log-faults.ts';
+import type { DiskFault, LogScenario, Outage } from '../../support/example-logs/log-faults.ts';
 import { Ledger } from './log-ledger.ts';
 import { folder, SimulatedDisk } from '../../support/example-logs/simulated-disk.ts';
 
@@ -32,11 +32,11 @@ export interface StoryOptions {
   /** The number of partitions. Default: that of the example. */
   readonly count?: number;
   readonly plant?: Plant;
-  /** A scene to play before the story's steps. */
-  readonly scene?: (stage: Stage) => Promise<void>;
+  /** What happens before the scenario's steps. */
+  readonly prelude?: (fixture: Fixture) => Promise<void>;
 }
 
-interface Stage {
+interface Fixture {
   readonly cluster: TestCluster<Partitions>;
   readonly ledger: Ledger;
   /** The processes whose disks were wiped, as `name epoch`. */
@@ -49,8 +49,11 @@ interface Stage {
 }
 
 /** Returns the number of confirmed records. Throws if one is ever on no disk, or if the end is not in order. */
-export async function tellLogStory(story: LogStory, options: StoryOptions = {}): Promise<number> {
-  const { nodes, seed, steps, outages = [] } = story;
+export async function tellLogScenario(
+  scenario: LogScenario,
+  options: StoryOptions = {},
+): Promise<number> {
+  const { nodes, seed, steps, outages = [] } = scenario;
   const disks = new Map<string, SimulatedDisk>();
   const ledger = new Ledger(disks);
   const diskOf = (name: string): SimulatedDisk => {
@@ -70,18 +73,18 @@ export async function tellLogStory(story: LogStory, options: StoryOptions = {}):
   });
   cluster.always(() => void (ledger.finding !== undefined && cluster.fail(ledger.finding)));
   const wiped = new Set<string>();
-  const stage = { cluster, ledger, diskOf, wiped, hasStopped: false };
-  await recover(stage);
-  await options.scene?.(stage);
-  for (const outage of outages) await playOutage(stage, outage);
+  const fixture = { cluster, ledger, diskOf, wiped, hasStopped: false };
+  await recover(fixture);
+  await options.prelude?.(fixture);
+  for (const outage of outages) await playOutage(fixture, outage);
   for (const step of steps) {
-    await play(stage, step);
-    auditCanStop(stage);
+    await play(fixture, step);
+    auditCanStop(fixture);
   }
-  await recover(stage);
+  await recover(fixture);
   ledger.isOpen = false;
   await cluster.run(1_000);
-  await judge(stage);
+  await judge(fixture);
   return [...ledger.confirmed.values()].reduce((sum, { ids }) => sum + ids.size, 0);
 }
 
@@ -112,7 +115,7 @@ function replaced<T extends object>(target: T, parts: Partial<T>): T {
 }
 
 /** Whenever a status says that a server may stop, the other disks must have every record. */
-function auditCanStop({ cluster, ledger, wiped }: Stage): void {
+function auditCanStop({ cluster, ledger, wiped }: Fixture): void {
   for (const app of cluster.apps.values()) {
     // No status can know of a lost disk before the news has arrived.
     if (processesOf(app).some((process) => wiped.has(process))) continue;
@@ -126,8 +129,8 @@ function processesOf(app: Partitions): string[] {
     .map(({ node, epoch }) => `${node} ${epoch}`);
 }
 
-async function playOutage(stage: Stage, { kind, server, ms }: Outage): Promise<void> {
-  const { cluster, ledger, diskOf } = stage;
+async function playOutage(fixture: Fixture, { kind, server, ms }: Outage): Promise<void> {
+  const { cluster, ledger, diskOf } = fixture;
   const node = cluster.names[server % cluster.names.length] as string;
   ledger.onlyFault = { node, kind };
   if (kind === 'planned restart') await cluster.call(node, (app) => app.planRestart());
@@ -140,16 +143,16 @@ async function playOutage(stage: Stage, { kind, server, ms }: Outage): Promise<v
   if (kind === 'power cut') diskOf(node).cutPower();
   await cluster.run(ms);
   if (kind === 'leave') cluster.crash(node);
-  await recover(stage);
+  await recover(fixture);
   ledger.onlyFault = undefined;
 }
 
-async function play(stage: Stage, step: Fault | DiskFault): Promise<void> {
-  const { cluster, diskOf } = stage;
-  if (step.kind === 'restart all') return restartAll(stage, step);
+async function play(fixture: Fixture, step: Fault | DiskFault): Promise<void> {
+  const { cluster, diskOf } = fixture;
+  if (step.kind === 'restart all') return restartAll(fixture, step);
   if (!('server' in step)) {
     await cluster.play({ steps: [step] });
-    stage.hasStopped ||= step.kind === 'stop';
+    fixture.hasStopped ||= step.kind === 'stop';
     const hasEnded = step.kind === 'crash' || step.kind === 'stop';
     if (hasEnded && !cluster.isRunning(step.node)) diskOf(step.node).cutPower();
     return;
@@ -159,33 +162,33 @@ async function play(stage: Stage, step: Fault | DiskFault): Promise<void> {
   else if (step.kind === 'slow disk') diskOf(node).loadingMs = 3_000;
   else if (step.kind === 'lose disk') {
     // A confirmed record may be on only two disks, so one is lost at a time.
-    if (stage.lostDisk !== undefined) await recover(stage);
-    stage.lostDisk = { id: diskOf(node).note?.disk };
-    await play(stage, { kind: 'crash', node });
+    if (fixture.lostDisk !== undefined) await recover(fixture);
+    fixture.lostDisk = { id: diskOf(node).note?.disk };
+    await play(fixture, { kind: 'crash', node });
     for (const process of [...cluster.apps.values()].flatMap(processesOf)) {
-      if (process.startsWith(`${node} `)) stage.wiped.add(process);
+      if (process.startsWith(`${node} `)) fixture.wiped.add(process);
     }
     diskOf(node).wipe();
-    await play(stage, { kind: 'restart', node });
+    await play(fixture, { kind: 'restart', node });
   } else if (cluster.apps.has(node) && cluster.node(node).state === 'alive') {
     // The server may be stopping already, and then refuses the plan or never answers.
     const actions = { plan: (app: Partitions) => app.planRestart().catch(() => {}) };
     await cluster.play({ steps: [{ kind: 'do', node, what: 'plan' }] }, actions);
     await cluster.run(500);
-    await play(stage, { kind: 'stop', node });
-    await play(stage, { kind: 'restart', node });
+    await play(fixture, { kind: 'stop', node });
+    await play(fixture, { kind: 'restart', node });
   }
   await cluster.run(1_000);
 }
 
 async function restartAll(
-  stage: Stage,
+  fixture: Fixture,
   { how, stopOrder, startOrder, gapMs }: Extract<DiskFault, { kind: 'restart all' }>,
 ): Promise<void> {
-  const { cluster } = stage;
+  const { cluster } = fixture;
   const inOrder = (order: readonly number[]) => order.flatMap((at) => cluster.names[at] ?? []);
   for (const node of new Set([...inOrder(stopOrder), ...cluster.names])) {
-    await play(stage, { kind: how === 'power cut' ? 'crash' : 'stop', node });
+    await play(fixture, { kind: how === 'power cut' ? 'crash' : 'stop', node });
     if (how === 'one by one') await cluster.until(() => !cluster.isRunning(node));
   }
   await cluster.until(() => cluster.names.every((node) => !cluster.isRunning(node)));
@@ -196,29 +199,29 @@ async function restartAll(
 }
 
 /** Ends all faults, starts all servers, and waits until exactly `copies` owners have held each partition for a while. */
-async function recover(stage: Stage): Promise<void> {
-  const { cluster, diskOf } = stage;
+async function recover(fixture: Fixture): Promise<void> {
+  const { cluster, diskOf } = fixture;
   for (const node of cluster.names) {
     Object.assign(diskOf(node), { isFull: false, isReadOnly: false, isDead: false, hangs: false });
-    await play(stage, { kind: 'restart', node });
+    await play(fixture, { kind: 'restart', node });
   }
   await cluster.settle({ quietMs: 0 });
   for (let seconds = 0, steadySeconds = 0; steadySeconds < 3; seconds += 1) {
-    auditCanStop(stage);
-    const wrong = wronglyHeld(stage) ?? troubleOf(stage);
+    auditCanStop(fixture);
+    const wrong = wronglyHeld(fixture) ?? problemOf(fixture);
     if (wrong !== undefined && seconds > 90) cluster.fail(wrong);
     // No record may be lost even so.
-    if (seconds === 60 && needsOperator(stage)) {
+    if (seconds === 60 && needsOperator(fixture)) {
       await cluster.call(cluster.names[0] as string, (app) => app.giveUp());
     }
     steadySeconds = wrong === undefined ? steadySeconds + 1 : 0;
     await cluster.run(1_000);
   }
-  Object.assign(stage, { lostDisk: undefined, hasStopped: false });
+  Object.assign(fixture, { lostDisk: undefined, hasStopped: false });
 }
 
 /** Whether partitions have no holder, and each has had only two replicas since a hand-over: one is the lost disk. */
-function needsOperator({ cluster, diskOf, lostDisk, hasStopped }: Stage): boolean {
+function needsOperator({ cluster, diskOf, lostDisk, hasStopped }: Fixture): boolean {
   const servers = [...cluster.apps.values()];
   const partitions = Array.from({ length: servers[0]?.count ?? 0 }, (_, partition) => partition);
   const waiting = partitions.filter((one) => servers.every((server) => !server.holds(one)));
@@ -231,12 +234,12 @@ function needsOperator({ cluster, diskOf, lostDisk, hasStopped }: Stage): boolea
   return hasStopped && waiting.length > 0 && waiting.every(hasLostHalf);
 }
 
-function troubleOf({ cluster }: Stage): string | undefined {
+function problemOf({ cluster }: Fixture): string | undefined {
   const reports = [...cluster.apps.values()].flatMap((app) => app.status()?.partitions ?? []);
   return reports.find(({ conditions }) => conditions.length > 0)?.reason;
 }
 
-function wronglyHeld({ cluster, diskOf }: Stage): string | undefined {
+function wronglyHeld({ cluster, diskOf }: Fixture): string | undefined {
   const servers = [...cluster.apps.values()];
   const files = cluster.names.flatMap((name) => diskOf(name).partitions);
   for (let partition = 0; partition < (servers[0]?.count ?? 0); partition += 1) {
@@ -253,9 +256,9 @@ function wronglyHeld({ cluster, diskOf }: Stage): string | undefined {
   return undefined;
 }
 
-async function judge(stage: Stage): Promise<void> {
-  const { cluster, ledger, diskOf } = stage;
-  const wrong = wronglyHeld(stage);
+async function judge(fixture: Fixture): Promise<void> {
+  const { cluster, ledger, diskOf } = fixture;
+  const wrong = wronglyHeld(fixture);
   if (wrong !== undefined) cluster.fail(wrong);
   const [reader = ''] = cluster.names;
   for (const [key, { partition, ids }] of ledger.confirmed) {
