@@ -82,7 +82,8 @@ export class GroupHealth {
     const { row } = this;
     if (!this.isAlive || (row.voted && !this.isViable(row.voted.next))) return true;
     const able = this.listed(this.#intact).filter((peer) => !this.isFailing(peer));
-    return able.length < sendersMinOf(row) && this.holding.length < this.replicas.length;
+    const mustMove = row.epoch === epochs.inherited || this.holding.length < this.replicas.length;
+    return able.length < sendersMinOf(row) && mustMove;
   }
 
   /** The intact replicas that hold the partition. One that is critical or in maintenance takes no requests, but votes. */
@@ -133,12 +134,12 @@ export class GroupHealth {
     return owners.filter(({ claim }) => claim.disk !== undefined);
   }
 
-  /** `undefined` if the `acquire` of this disk has to wait. `isBad` says that it has a file which was reported bad. */
-  planFor(self: Member, isBad: boolean): Plan | undefined {
+  /** `undefined` if the `acquire` of this disk has to wait. `hasFile` is also true for a copy that does not count. */
+  planFor(self: Member, hasFile: boolean): Plan | undefined {
     const { row } = this;
     if (!this.isConfirmed || !this.isAlive) return undefined;
     const holding = this.holding.filter(({ member }) => member !== self);
-    if (row.copy === 'lost') return this.#restoringFrom(holding, isBad);
+    if (row.copy === 'lost') return this.#restoringFrom(holding, hasFile);
     const usable = holding.filter(({ isUsable }) => isUsable);
     const fetching = { origin: 'holders', sources: usable.length > 0 ? usable : holding } as const;
     if (row.copy === 'whole' || mayStart(self, row)) {
@@ -158,11 +159,11 @@ export class GroupHealth {
    * A lost copy usually leaves the group, and joins like a new one. If too few are intact to vote for that, the lost ones
    * are restored in place, from all that is left. A record that only the lost files had is gone in any case.
    */
-  #restoringFrom(holding: readonly Peer[], isBad: boolean): Plan | undefined {
+  #restoringFrom(holding: readonly Peer[], hasFile: boolean): Plan | undefined {
     const intact = this.#intact;
     if (intact.length >= sendersMinOf(this.row) || holding.length < intact.length) return undefined;
     if (holding.length > 0) return { origin: 'holders', sources: holding };
     // Only the program can tell whether a fault of all disks has passed.
-    return isBad ? { origin: 'stored', sources: [] } : undefined;
+    return hasFile ? { origin: 'stored', sources: [] } : undefined;
   }
 }

@@ -82,6 +82,44 @@ describe('a group', () => {
     expect(moving.toSpliced(2, 2)).toEqual([0, 0, 0]);
   });
 
+  it.each([
+    ['abc', 'ab'],
+    ['abcde', 'ab'],
+    ['abcde', 'abcd'],
+    ['abc', 'abc'],
+  ])(
+    'on %s serves again when startEmpty: always is taken back after crashes of %s',
+    async (names, some) => {
+      const { start, crash, run, fleet, write, reads, at } = site();
+      await start(names);
+      write('a');
+      for (const startEmpty of ['always', undefined] as const) {
+        fleet.startEmpty = startEmpty;
+        for (const name of some) await crash(name).then(() => start(name));
+      }
+      await run(10_000);
+      write('a');
+      expect([reads('a'), Object.values(at('a').status()!.counts)]).toEqual([
+        'right right',
+        [0, 0, 0, 0],
+      ]);
+    },
+  );
+
+  it('counts no copy as whole that has served without it', async () => {
+    const { start, crash, fleet, disk } = site();
+    await start('abc');
+    await crash('a');
+    fleet.startEmpty = 'always';
+    await start('a');
+    const { cluster, left, rows } = disk('a').note!;
+    expect([cluster, left, rows.get(0)?.copy]).toEqual([
+      undefined,
+      disk('b').note!.cluster,
+      'lost',
+    ]);
+  });
+
   it('moves off full disks, each of which has a record that the others lack', async () => {
     const { start, disk, fleet } = site();
     await start('abc');
