@@ -36,7 +36,7 @@ export function predecessorsOf(
 
 /** For each check, the name of the check of `before` that it continues, if there is one. */
 export function continuedChecks(
-  checks: readonly NamedCheck[],
+  { id, checks }: NamedService,
   { input, added, reports, statuses = [] }: SavedService,
 ): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
@@ -52,7 +52,11 @@ export function continuedChecks(
   };
   pairBy((check, name) => check.name === name && targetOf(check) === targets.get(name));
   pairBy((check, name) => !added.includes(name) && targetOf(check) === targets.get(name));
-  pairBy((check, name) => check.name === name && !('ttlMs' in check && targets.has(name)));
+  // A check that asks something else says nothing about another service.
+  pairBy(
+    (check, name) =>
+      check.name === name && ('ttlMs' in check ? !targets.has(name) : id === input.id),
+  );
   return found;
 }
 

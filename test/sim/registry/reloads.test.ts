@@ -125,6 +125,20 @@ describe('a reload', () => {
     expect(seen.map(({ ports }) => ports)).toEqual([[0], [0]]);
   });
 
+  it('passes no status to a check of a new id that asks something else', async () => {
+    const one = (id: string, target: string) => ({
+      ...web,
+      id,
+      checks: [{ name: 'up', alias: { service: target } }],
+    });
+    const { reload, seen, lines } = await start([db, one('a', 'db')]);
+    expect(lines('reader')[0]).toBe('a web:81 [] serving up=passing');
+    seen.length = 0;
+    await reload({ services: [db, one('b', 'absent')] });
+    expect(lines('reader')[0]).toBe('b web:81 [] serving up=critical');
+    expect(seen.flatMap(({ ports }) => ports)).toEqual([]);
+  });
+
   describe.each([
     ['names', (id: string, ttlMs: number) => ({ name: id, ttlMs })],
     ['ids', (id: string, ttlMs: number) => ({ id, ttlMs })],
