@@ -382,20 +382,23 @@ describe('giving up', () => {
     expect(reads('b')).toBe('right right');
   });
 
-  it('goes on without the last copy if its disk cannot vote, and gets its records', async () => {
-    const { start, crash, disk, at, run, write, reads, fleet } = site();
-    await start('abc');
-    write('a');
-    await crash('bc', 30_000);
-    await start('def');
-    disk('a').fault = 'full';
-    // The disk notices its fault only when it has to save the first new era.
-    for (const _ of [1, 2]) {
-      expect(at('d').giveUp()).toEqual(all);
-      await run(30_000);
-    }
-    expect([reads('d'), fleet.holdersOf(0).length]).toEqual(['right right', 3]);
-  });
+  it.each(['de', 'def'])(
+    'on %s goes on without the last copy if its disk cannot vote, and gets its records',
+    async (names) => {
+      const { start, crash, disk, at, run, write, reads, fleet } = site();
+      await start('abc');
+      write('a');
+      await crash('bc', 30_000);
+      await start(names);
+      disk('a').fault = 'full';
+      // The disk notices its fault only when it has to save the first new era.
+      for (const _ of [1, 2]) {
+        expect(at('d').giveUp()).toEqual(all);
+        await run(30_000);
+      }
+      expect([reads('d'), fleet.holdersOf(0).length]).toEqual(['right right', names.length]);
+    },
+  );
 
   it('on both sides of a cut loses no record of either', async () => {
     const { start, fleet, at, run, write, reads } = site({ copies: 2 });
