@@ -164,6 +164,7 @@ describe('founding', () => {
     it('refuses to give up only some partitions, which would leave the others without groups', async () => {
       const { start, at, reads } = upgraded();
       await start('ab');
+      expect(at('a').giveUp([])).toEqual([]);
       expect(() => at('a').giveUp([0, 0])).toThrow(/start the missing disks, or give them all up/);
       await start('c', 10_000);
       expect(reads('a')).toBe('right right');
