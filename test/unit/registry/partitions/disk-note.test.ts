@@ -63,6 +63,13 @@ describe('a note', () => {
     expect(encodeNote(note)).toBe(second);
   });
 
+  it('of a disk that has left its cluster keeps its rows', () => {
+    const text = second.replace('"cluster":', '"left":');
+    const { cluster, left, rows } = parseNote('note', text);
+    expect([cluster, left, rows.size]).toEqual([undefined, 'c1', 4]);
+    expect(encodeNote(parseNote('note', text))).toBe(text);
+  });
+
   it('of a later version is refused with its remedy', () => {
     expect(() => parseNote('note', '{"version":3}')).toThrow(
       /version 3. Run that release, or delete/,
@@ -80,7 +87,7 @@ describe('a note', () => {
     first.replace('[7]', '[]'),
     first.replace('"founders":[', '"founders":[1,'),
     ...[
-      ['"isUsed":true,', ''], ['"disk":"d1",', ''], ['"cluster":"c1",', ''], ['"c1"', '"c.1"'], ['"whole":[0]', '"whole":0'],
+      ['"isUsed":true,', ''], ['"disk":"d1",', ''], ['"cluster":"c1",', ''], ['"c1"', '"c.1"'], ['"cluster":"c1"', '"left":1'], ['"whole":[0]', '"whole":0'],
       ['["d2","b"]', '["d2"]'], ['"era":0', '"era":-1'], ['"epoch":3', '"epoch":"3"'], ['"epoch":-1', '"epoch":-2'], ['"d3@"', '"d3"'],
       ['"missed":[]', '"missed":null'], ['"lost"', '"gone"'], ['"round":2', '"round":0.5'], ['"sent":["d1@n1"]', '"sent":[1]'],
       ['"promised":{"round":2,"next":["d1@n1"]},', ''], [',7]', ',8]'], [',7]', ',5]'], ['"rows":[', '"rows":[null,'], ['"rows":[', '"rows":[[null],'],
