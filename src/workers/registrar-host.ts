@@ -119,7 +119,9 @@ export class RegistrarHost {
     const id = this.#lastPut;
     // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
     // the error would just reject this promise.
-    inNextTurn(() => this.#isClosed || this.#options.command(id, command));
+    inNextTurn(() => {
+      if (!this.#isClosed) this.#options.command(id, command);
+    });
     return new Promise((resolve) => this.#puts.set(id, resolve));
   }
 }

@@ -52,7 +52,7 @@ export function continuedChecks(
   };
   pairBy((check, name) => check.name === name && targetOf(check) === targets.get(name));
   pairBy((check, name) => !added.includes(name) && targetOf(check) === targets.get(name));
-  // A check that asks something else says nothing about another service.
+  // A check with a new target keeps its status only if its service keeps its id.
   pairBy(
     (check, name) =>
       check.name === name && ('ttlMs' in check ? !targets.has(name) : id === input.id),
