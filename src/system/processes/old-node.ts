@@ -2,12 +2,19 @@
 
 import { FolkmootError } from '../../model/error.ts';
 
-/** Looks for a feature of Node.js 26, because Deno has the features, but reports an older version. */
 export function refuseOldNode(): void {
-  if (Object.hasOwn(Map.prototype, 'getOrInsertComputed')) return;
+  if (isNewEnough()) return;
   throw new FolkmootError(
     'ERR_RUNTIME',
     `Folkmoot needs Node.js 26.4 or later, but this is ${process.version}. Install a current Node.js.`,
     { version: process.version },
   );
+}
+
+function isNewEnough(): boolean {
+  // Deno and Bun have the features of the language that Folkmoot needs, but report older versions of Node.js.
+  if ('deno' in process.versions || 'bun' in process.versions)
+    return Object.hasOwn(Map.prototype, 'getOrInsertComputed');
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+  return major > 26 || (major === 26 && minor >= 4);
 }
