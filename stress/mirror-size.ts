@@ -265,7 +265,11 @@ class Copies {
   readonly #changedAt = new Map<number, number>();
 
   constructor(reader: Registry) {
-    (reader as ServiceRegistry).changed$.subscribe((changed) => {
+    const registry = reader as ServiceRegistry;
+    // After a wipe, the mirror can have written copies before this reader has connected.
+    for (const service of registry.services.keys())
+      for (const copy of registry.listed(service)) this.#count(copy, 1);
+    registry.changed$.subscribe((changed) => {
       const changes = [...changed.values()].flat();
       for (const { now } of changes) this.#count(now, 1);
       for (const { before } of changes) this.#count(before, -1);
