@@ -47,4 +47,5 @@ it.each<[keyof typeof handOvers, string, number]>([
   });
   const [[exitCode], said] = await Promise.all([once(child, 'exit'), text(child.stderr!)]);
   expect([exitCode, said.includes('The handOver of log')]).toEqual([code, code === 1]);
+  expect(/await the callback of close .* catch the error/.test(said)).toBe(code === 1);
 });
