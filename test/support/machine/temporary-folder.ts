@@ -7,6 +7,8 @@ import { join } from 'node:path';
 
 export interface TemporaryFolder extends Disposable, AsyncDisposable {
   readonly path: string;
+  /** `Resources` removes it after its other members have ended, because they can write to it until then. */
+  readonly endsLast: true;
 }
 
 const withContents = { recursive: true, force: true };
@@ -16,6 +18,7 @@ export function temporaryFolder(parent?: string): TemporaryFolder {
   const path = makeFolder(parent);
   return {
     path,
+    endsLast: true,
     [Symbol.dispose]: () => rmSync(path, withContents),
     [Symbol.asyncDispose]: () => removeFolder(path),
   };

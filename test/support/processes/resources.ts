@@ -9,6 +9,14 @@ export class Resources implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#members.map((member) => member[Symbol.asyncDispose]()));
+    try {
+      await endAll(this.#members.filter((member) => !('endsLast' in member)));
+    } finally {
+      await endAll(this.#members.filter((member) => 'endsLast' in member));
+    }
   }
+}
+
+async function endAll(members: readonly AsyncDisposable[]): Promise<void> {
+  await Promise.all(members.map((member) => member[Symbol.asyncDispose]()));
 }
