@@ -12,9 +12,8 @@ export function refuseOldNode(): void {
 }
 
 function isNewEnough(): boolean {
-  // Deno and Bun have the features of the language that Folkmoot needs, but report older versions of Node.js.
-  if ('deno' in process.versions || 'bun' in process.versions)
-    return Object.hasOwn(Map.prototype, 'getOrInsertComputed');
+  // Deno has the features of the language that Folkmoot needs, but reports an older version of Node.js.
+  if ('deno' in process.versions) return Object.hasOwn(Map.prototype, 'getOrInsertComputed');
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   return major > 26 || (major === 26 && minor >= 4);
 }

@@ -51,7 +51,7 @@ it.each([
   { node: '26.10.0' },
   { node: '27.0.0' },
   { node: '24.2.0', deno: '2.8.0' },
-  { node: '24.3.0', bun: '1.5.0' },
+  { node: '26.12.1', bun: '1.5.0' },
 ])('the command runs on %o', (versions) => {
   const { status, stderr } = runAs(versions, '', command);
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
