@@ -18,7 +18,7 @@ export const callSections: Sections = {
         'node/delegates.ts': ['{verdictMsMax} as the timeout of a delegate'],
         'node/options/limits.ts': ['{packetBytesHardMax} in a ping'],
         'registry/options/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
-        'registry/partitions/claim.ts': ['{countMax} partitions of a service'],
+        'registry/partitions/claims/claim.ts': ['{countMax} partitions of a service'],
         'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],
         'model/services/service.ts': [
           '{serviceNameLengthMax} characters in the name of a service',

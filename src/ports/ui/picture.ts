@@ -9,7 +9,7 @@ import { release } from '../../model/release.ts';
 import { nameKey, nodeRecordService } from '../../model/services/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { statusOfInstances } from '../../registry/partitions/status.ts';
+import { statusOfInstances } from '../../registry/partitions/status/status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { InstanceChange, ServiceChanges } from '../../registry/view/service-index.ts';
 import type {

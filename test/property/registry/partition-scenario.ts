@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { statusOfInstances } from '../../../src/registry/partitions/status.ts';
+import { statusOfInstances } from '../../../src/registry/partitions/status/status.ts';
 import { Server, Time } from '../../support/partitions/partitions-fixture.ts';
 
 export const names = ['a', 'b', 'c', 'd'] as const;

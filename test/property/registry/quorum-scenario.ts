@@ -6,8 +6,8 @@ import {
   majorityOf,
   replicasOf,
   unknownRow,
-} from '../../../src/registry/partitions/agreement.ts';
-import type { Row } from '../../../src/registry/partitions/agreement.ts';
+} from '../../../src/registry/partitions/agreement/agreement.ts';
+import type { Row } from '../../../src/registry/partitions/agreement/agreement.ts';
 import { DiskFleet, isInMaintenance } from '../../support/partitions/disk-fleet.ts';
 import type { Disk, FleetOptions } from '../../support/partitions/disk-fleet.ts';
 

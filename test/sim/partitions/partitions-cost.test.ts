@@ -3,7 +3,7 @@
 import { expect, it, vi } from 'vitest';
 
 import { createRegistry } from '../../../src/registry/index.ts';
-import { Reconciler } from '../../../src/registry/partitions/reconciler.ts';
+import { LocalPartitions } from '../../../src/registry/partitions/local/local-partitions.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 
 /** A third server acquires about 13 partitions a second. Returns how many partitions all servers review in 2 s. */
@@ -27,7 +27,7 @@ async function reviewedAmong(count: number): Promise<number> {
   await cluster.run(3_000);
   cluster.add('c');
   await cluster.until(() => moves >= 8);
-  using review = vi.spyOn(Reconciler.prototype, 'review');
+  using review = vi.spyOn(LocalPartitions.prototype, 'review');
   await cluster.run(2_000);
   const [reviews, moved] = [review.mock.calls.length, moves];
   await cluster.run(500);

@@ -6,9 +6,9 @@ import { describe, expect, it } from 'vitest';
 
 import { Deferred } from '../../../src/utils/deferred.ts';
 import { readinessOf } from '../../../src/registry/index.ts';
-import { diskOf as diskIn } from '../../../src/registry/partitions/agreement.ts';
-import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
-import { settleMs } from '../../../src/registry/partitions/reconciler.ts';
+import { diskOf as diskIn } from '../../../src/registry/partitions/agreement/agreement.ts';
+import { parseNote } from '../../../src/registry/partitions/local/disk-note.ts';
+import { settleMs } from '../../../src/registry/partitions/local/local-partitions.ts';
 import { diskCluster } from '../../support/partitions/disk-cluster.ts';
 import type { DiskSetting } from '../../support/partitions/disk-cluster.ts';
 

@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path';
 
-import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
-import type { Note } from '../../../src/registry/partitions/disk-note.ts';
+import { parseNote } from '../../../src/registry/partitions/local/disk-note.ts';
+import type { Note } from '../../../src/registry/partitions/local/disk-note.ts';
 
 interface DiskFile {
   data: Buffer;

@@ -2,8 +2,8 @@
 
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import type { OwnOptions } from '../../../src/registry/partitions/api.ts';
-import { parseNote } from '../../../src/registry/partitions/disk-note.ts';
-import type { Note } from '../../../src/registry/partitions/disk-note.ts';
+import { parseNote } from '../../../src/registry/partitions/local/disk-note.ts';
+import type { Note } from '../../../src/registry/partitions/local/disk-note.ts';
 import { Server, Time } from './partitions-fixture.ts';
 import { LaggingNetwork } from './lagging-network.ts';
 import type { NetworkOptions } from './lagging-network.ts';

@@ -4,7 +4,7 @@ import { partitionsMetaKey } from '../../../model/services/partitions-meta.ts';
 import { nodeRecordService } from '../../../model/services/service.ts';
 import type { NodeInternals } from '../../../node/internals.ts';
 import type { ServiceInstance } from '../../../registry/api.ts';
-import { decodeClaim } from '../../../registry/partitions/claim.ts';
+import { decodeClaim } from '../../../registry/partitions/claims/claim.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import { lifetimeOf } from '../../../registry/serving/lifetime.ts';
 import type { InstanceChange } from '../../../registry/view/service-index.ts';

@@ -1,0 +1,354 @@
+/** Runs `partitionMachine` for each partition of this process's instance, and calls the user's functions. */
+
+import { compile } from '../../../machines/compile.ts';
+import { partitionMachine } from '../../../machines/partition-machine.ts';
+import type { PartitionEvent, PartitionState } from '../../../machines/partition-machine.ts';
+import { existing } from '../../../system/files/replace-file.ts';
+import type { ServiceInstance } from '../../api.ts';
+import { Answers } from '../calls/answers.ts';
+import { badCopyCall, codeOf, hangCode, roomForRows } from '../claims/claim.ts';
+import type { Claim } from '../claims/claim.ts';
+import { callOf, JobQueue } from './job-queue.ts';
+import type { Failure, Job } from './job-queue.ts';
+import type { OwnContext } from './own-context.ts';
+import { OwnDisk } from './own-disk.ts';
+import type { Peer } from '../claims/peers.ts';
+import type { Layout } from '../placement/placement.ts';
+import { isHolding, isWanted, Policy } from './policy.ts';
+import type { LocalPartition, Self } from './policy.ts';
+
+/**
+ * How long all owners must have held a partition before its hand-over begins. In this time, clients learn of the owners,
+ * and an owner that is giving the partition up at the same moment can say so.
+ */
+export const settleMs = 1_000;
+
+/** A few failures are normal, because a holder refuses requests before the cluster knows that it has given up. */
+const firstWarnedFailure = 5;
+const warnEveryFailures = 60;
+/** So many failures of `acquire` take about 8 s. By then, a source that has died is known to be dead. */
+const failuresBeforeDeclining = 8;
+/** How long an owner that has given way waits before it tries again. */
+const cooldownMs = 30_000;
+
+const table = compile(partitionMachine);
+
+export class LocalPartitions {
+  readonly disk: OwnDisk;
+  readonly answers: Answers;
+  readonly #options: OwnContext;
+  readonly #jobs: JobQueue;
+  /** The partitions that are not `absent`. Only `#send` changes them. */
+  readonly #locals = new Map<number, LocalPartition>();
+  /** The holders that the latest call for each partition has addressed. */
+  readonly #called = new Map<number, readonly Peer[]>();
+  /** `undefined` while the instance is not registered. */
+  #policy: Policy | undefined;
+
+  constructor(options: OwnContext) {
+    this.#options = options;
+    this.disk = new OwnDisk({
+      ...options,
+      isLocal: (partition) => this.#locals.has(partition),
+      syncAgain: (partition) => this.#send(partition, { type: 'sync-outdated' }),
+      hasSynced: () => !this.#locals.values().some((one) => this.#policy?.delaysMerge(one)),
+    });
+    this.answers = new Answers(options, this.disk);
+    this.#jobs = new JobQueue({
+      ...options,
+      run: (partition, job, signal, makeRoom) => this.#run(partition, job, signal, makeRoom),
+      succeeded: (partition, job) => this.#succeeded(partition, job),
+      failed: (partition, failure) => this.#failed(partition, failure),
+    });
+  }
+
+  /** Follows the view, and tells the machines of the partitions on the disk. */
+  start(): void {
+    this.#options.view.changed$.subscribe((changed) => this.disk.groups?.reconsider(changed));
+    for (const partition of this.#options.stored ?? []) this.#send(partition, { type: 'stored' });
+  }
+
+  /** What this instance should publish. A partition is published as held or surplus until its last `sync` has finished. */
+  get claim(): Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'> {
+    const { disk } = this;
+    const unsynced = new Set(
+      this.where((one) => one.copy === 'bad' || this.#policy?.owesSync(one)),
+    );
+    const isStored = (local: LocalPartition): boolean =>
+      isHolding(local)
+        ? local.copy === 'stored' && unsynced.has(local.partition)
+        : local.copy === 'stored' || local.copy === 'sound';
+    const problemOf = (local: LocalPartition): string | undefined => {
+      const hanging = this.#jobs.hangingJobOf(local.partition);
+      if (local.copy === 'bad') return `${badCopyCall}-${local.fault}`;
+      return hanging === undefined ? this.#failureOf(local) : `${callOf(hanging)}-${hangCode}`;
+    };
+    const failing = this.where((local) => problemOf(local) !== undefined);
+    // Others stand in for a disk that cannot join.
+    const refused = disk.cannotJoin
+      ? this.#all.filter((one) => this.#policy?.isPlacedHere(one))
+      : [];
+    const failure = problemOf(this.#localOf(failing[0] ?? -1));
+    const blocked = this.where((one) => isHolding(one) && disk.groups?.isBlocked(one.partition));
+    const waiting = [...this.withoutSource, ...blocked];
+    const claim = {
+      held: new Set(this.where(({ state }) => state === 'held')),
+      surplus: new Set(this.where((local) => local.state !== 'held' && isHolding(local))),
+      stored: new Set(this.where(isStored)),
+      unsynced,
+      wanted: new Set(this.where(isWanted)),
+      blocked: new Set(waiting.filter((one) => this.#localOf(one).copy)),
+      awaited: disk.awaitedFor(waiting),
+      declined: new Set([...this.where(({ declined }) => declined !== undefined), ...refused]),
+      failing: new Set([...failing, ...refused, ...this.#waitingForNote]),
+      // A bad disk also fails its note, and a note that fails also fails `acquire`.
+      failure:
+        (failure?.startsWith(badCopyCall) ? failure : (disk.writer.failure ?? failure)) ?? '',
+      ...disk.claim,
+    };
+    const { held, surplus, stored, declined, witnessed } = claim;
+    const sizes = [held, surplus, stored, declined, witnessed].map(({ size }) => size);
+    const room = roomForRows(this.#options.count, sizes);
+    return { ...claim, rows: disk.groups?.exchange.pageOf(room) ?? [] };
+  }
+
+  /** The partitions that wait because the note cannot be saved. If no cluster exists, all may be waiting for this disk. */
+  get #waitingForNote(): readonly number[] {
+    const { writer, groups, cannotJoin } = this.disk;
+    if (cannotJoin) return groups === undefined ? this.#all : [...this.#locals.keys()];
+    return writer.failure === undefined ? [] : (groups?.store.unsaved ?? []);
+  }
+
+  get #all(): readonly number[] {
+    return [...Array(this.#options.count).keys()];
+  }
+
+  /** Whether partitions are still on their way here. One that has no source yet does not count, or no cluster could start. */
+  get isAcquiring(): boolean {
+    const all = [...this.#locals.values()];
+    if (all.some((one) => !one.declined && this.#policy?.isArriving(one))) return true;
+    return all.some(({ declined }) => declined) && all.every(({ state }) => state !== 'held');
+  }
+
+  /** Whether any owner, here or elsewhere, has yet to replace a missing copy. */
+  get isRepairPending(): boolean {
+    return this.#all.some((partition) => this.#policy?.isBeingRepaired(partition));
+  }
+
+  /** The partitions that this instance should acquire, but has no source for, and may not start empty. */
+  get withoutSource(): readonly number[] {
+    return this.where((one) => isWanted(one) && this.#policy?.planOf(one) === undefined);
+  }
+
+  /** The partitions that a drain waits for. */
+  get toHandOver(): readonly number[] {
+    return this.where((one) => this.#policy?.delaysDrain(one, this.#failureOf(one) !== undefined));
+  }
+
+  stateOf(partition: number): PartitionState {
+    return this.#locals.get(partition)?.state ?? 'absent';
+  }
+
+  /** Starts a partition that lacks holders on this instance, from which its owners then fetch it. Returns whether it did. */
+  giveUp(partition: number): boolean {
+    const [local, policy] = [this.#localOf(partition), this.#policy];
+    if (policy === undefined) return false;
+    this.#options.wake();
+    if (this.disk.followsGroups) return this.disk.giveUp(partition);
+    if (policy.isServed(partition) || isHolding(local)) return false;
+    if (policy.planOf(local)?.origin === 'stored' && local.copy !== 'bad') return false;
+    if (!policy.wants({ ...local, isGivenUp: true })) return false;
+    this.#jobs.want(partition, undefined);
+    this.#send(partition, { type: 'assigned' });
+    this.#send(partition, { type: 'given-up' });
+    this.#review(partition);
+    this.#jobs.startDue();
+    return true;
+  }
+
+  reportBadCopy(partition: number, err: unknown): void {
+    const { service, log } = this.#options;
+    const { copy } = this.#localOf(partition);
+    this.disk.groups?.lose(partition);
+    this.#options.wake();
+    if (copy === undefined || copy === 'bad') return;
+    log.error({ service, partition, err }, 'the copy of a partition is bad');
+    this.#jobs.want(partition, undefined);
+    this.#send(partition, { type: 'damaged', fault: codeOf(err) });
+    this.disk.writer.distrust();
+  }
+
+  requestSync(partition: number): void {
+    const local = this.#localOf(partition);
+    if (!isHolding(local) || local.sync === undefined) return;
+    this.#send(partition, { type: 'sync-outdated' });
+    this.#options.wake();
+  }
+
+  /** Brings all partitions up to date with the view. Without an instance, aborts all calls and starts none. */
+  review(self: Self | undefined): void {
+    if (self === undefined) {
+      this.#policy = undefined;
+      this.disk.groups?.exchange.pages.stop();
+      return this.#jobs.clear();
+    }
+    const policy = new Policy(this.#options, this.disk, self);
+    this.#policy = policy;
+    this.disk.update(self);
+    // A final `sync` sends every write, and a second one would wait behind all others.
+    for (const one of this.answers.review(self.node))
+      if (this.stateOf(one) !== 'handing-over') this.requestSync(one);
+    for (let partition = 0; partition < this.#options.count; partition += 1) {
+      if (this.#locals.has(partition) || policy.isOwner(partition)) this.#review(partition);
+    }
+    this.#jobs.startDue();
+    this.disk.writer.saveIfDue();
+  }
+
+  #review(partition: number): void {
+    const policy = this.#policy;
+    if (policy === undefined) return;
+    const now = (): LocalPartition => this.#localOf(partition);
+    const send = (event: PartitionEvent): boolean => this.#send(partition, event);
+    if (now().isGivenUp && policy.isServed(partition)) send({ type: 'found' });
+    const { followsGroups, groups } = this.disk;
+    if (followsGroups && isHolding(now())) {
+      if (policy.isTakenOverWithoutGroups(partition)) groups?.lose(partition);
+      if (!groups?.mayStay(partition) && send({ type: 'outnumbered' })) groups?.withdraw(partition);
+    }
+    if (now().declined && !policy.wants(now())) send({ type: 'excused' });
+    do {
+      // The machine forgets the sync, so a holder that leaves and returns counts as a change too.
+      if (policy.isSyncOutdated(now())) send({ type: 'sync-outdated' });
+    } while (send(policy.situationOf(now())));
+    // A subscriber of the transitions may have closed the partitions.
+    if (this.#policy === undefined) return;
+    const job = policy.jobOf(now());
+    this.#jobs.want(partition, job, job === 'hand-over' ? settleMs : 0);
+    // A call to a vanished machine or a dead disk would hang until its timeout, if it has one.
+    const isGone = ({ process }: Peer): boolean =>
+      this.#options.view.holders.peersOf(partition).every((peer) => peer.process !== process);
+    if (this.#called.get(partition)?.some(isGone)) this.#jobs.interrupt(partition);
+  }
+
+  #run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown {
+    const policy = this.#policy as Policy; // Without an instance, there are no jobs.
+    this.#called.delete(partition);
+    if (job === 'acquire') return this.#acquire(partition, policy, signal, makeRoom);
+    if (job === 'release') return this.#release(partition, policy, signal);
+    if (job === 'hand-over') this.#send(partition, { type: 'started' });
+    const { others, receivers } = policy.targetsOf(this.#localOf(partition));
+    this.#called.set(partition, receivers);
+    this.disk.groups?.syncStarted(partition, receivers);
+    this.#send(partition, {
+      type: 'sync-started',
+      others: others.map(({ process }) => process),
+      receivers: receivers.map(({ process }) => process),
+    });
+    if (receivers.length === 0 || this.#options.calls.sync === false) return undefined;
+    const synced = this.answers.call('sync', partition, { to: instancesOf(receivers), signal });
+    // An `acquire` that was aborted may have made no file.
+    return this.#localOf(partition).copy === undefined ? existing(synced) : synced;
+  }
+
+  #acquire(partition: number, policy: Policy, signal: AbortSignal, makeRoom: () => void): unknown {
+    const { calls, stored } = this.#options;
+    const local = this.#localOf(partition);
+    const plan = policy.planOf(local);
+    // The last holder has gone since the latest review.
+    if (plan === undefined) return this.#jobs.want(partition, undefined);
+    const { origin, sources } = plan;
+    this.#called.set(partition, sources);
+    this.#send(partition, { type: 'started' });
+    if (stored === undefined && sources.length === 0 && calls.sync !== false) {
+      this.#send(partition, { type: 'loading' });
+    }
+    const context = { from: instancesOf(sources), origin, signal };
+    const acquire = (): unknown => this.answers.call('acquire', partition, context);
+    const { groups } = this.disk;
+    if (groups === undefined) return acquire();
+    // So one save and one claim cover many copies.
+    const copied = groups.copy(partition, () => Promise.try(acquire).then(makeRoom), signal);
+    return copied.then((counts) => counts || this.#jobs.interrupt(partition));
+  }
+
+  #release(partition: number, policy: Policy, signal: AbortSignal): unknown {
+    // The call may have waited for its turn, and an owner may have gone since the latest review.
+    if (this.#send(partition, policy.situationOf(this.#localOf(partition)))) {
+      return this.#jobs.want(partition, undefined);
+    }
+    this.#send(partition, { type: 'started' });
+    return this.answers.call('release', partition, { signal });
+  }
+
+  #succeeded(partition: number, job: Job): void {
+    this.#called.delete(partition);
+    if (callOf(job) === 'sync') {
+      this.#send(partition, { type: 'synced' });
+      this.disk.groups?.synced(partition);
+    }
+    if (job !== 'sync') this.#send(partition, { type: 'succeeded' });
+    this.#review(partition);
+    this.#options.wake();
+  }
+
+  #failed(partition: number, failure: Failure): void {
+    const { service, log } = this.#options;
+    const { job, error: err, failures } = failure;
+    const level = failures % warnEveryFailures === firstWarnedFailure ? 'warn' : 'debug';
+    log[level]({ service, partition, failures, err }, `${callOf(job)} failed, and will be retried`);
+    const isUnable = failures >= failuresBeforeDeclining || this.#localOf(partition).declined;
+    if (job === 'acquire' && isUnable) this.#decline(partition, codeOf(err));
+    if (job !== 'sync') this.#send(partition, { type: 'failed' });
+    if (this.#failureOf(this.#localOf(partition)) !== undefined) this.#options.wake();
+  }
+
+  #decline(partition: number, fault: string): void {
+    this.#send(partition, { type: 'declined', fault });
+    const { declined } = this.#localOf(partition);
+    this.#options.clock.after(cooldownMs, () => {
+      if (this.#localOf(partition).declined !== declined) return;
+      this.#send(partition, { type: 'rested' });
+      this.#options.wake();
+    });
+  }
+
+  /** The call that keeps failing and its error code, such as `acquire-ENOSPC`. */
+  #failureOf({ partition, declined, fault }: LocalPartition): string | undefined {
+    if (declined !== undefined) return `acquire-${fault}`;
+    const failure = this.#jobs.failureOf(partition);
+    if (failure === undefined || failure.failures < firstWarnedFailure) return undefined;
+    return `${callOf(failure.job)}-${codeOf(failure.error)}`;
+  }
+
+  /** Returns whether the event has changed the state. */
+  #send(partition: number, event: PartitionEvent): boolean {
+    const before = this.#localOf(partition);
+    const step = table.step(before.state, event, before);
+    if (step === undefined) return false;
+    const [from, to] = [before.state, step.target];
+    const context = step.remembers ? table.remember(before, event) : before;
+    if (to === 'absent') this.#locals.delete(partition);
+    else this.#locals.set(partition, { ...context, partition, state: to });
+    if ((from === 'absent') !== (to === 'absent')) this.disk.groups?.reconsider([partition]);
+    if (to === from) return false;
+    this.#options.wake();
+    this.#options.emit({ partition, from, to });
+    return true;
+  }
+
+  #localOf(partition: number): LocalPartition {
+    return this.#locals.get(partition) ?? { partition, state: 'absent' };
+  }
+
+  /** The partitions that pass a test, sorted. */
+  where(test: (local: LocalPartition) => boolean | undefined): readonly number[] {
+    const found: number[] = [];
+    for (const local of this.#locals.values()) if (test(local)) found.push(local.partition);
+    return found.sort((a, b) => a - b);
+  }
+}
+
+function instancesOf(peers: readonly Peer[]): readonly ServiceInstance[] {
+  return peers.map(({ holder }) => holder);
+}
