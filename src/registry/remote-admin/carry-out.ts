@@ -1,4 +1,4 @@
-/** What a member does for an order. It judges by its own state, because the sender's view may be outdated. */
+/** What a member does for a request. It judges by its own state, because the sender's view may be outdated. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { nameKey } from '../../model/services/service.ts';
@@ -10,23 +10,23 @@ import type { Partitions } from '../partitions/api.ts';
 import type { PartitionsHost } from '../partitions/service-partitions.ts';
 import { decodeSet, encodeSet } from '../partitions/claims/set-codec.ts';
 import { lifetimeOf } from '../serving/lifetime.ts';
-import type { Order, OrderAnswer } from '../../model/services/order.ts';
+import type { AdminRequest, AdminAnswer } from '../../model/services/admin-request.ts';
 
 interface OwnRegistry extends Registry {
   readonly own: ServiceEditor;
   listed(service: string): readonly ServiceInstance[];
 }
 
-/** Ends the reason of a maintenance that an order has begun. All members see it, and an agent stores it. */
-const mark = /\(ordered through .+\)$/su;
+/** Ends the reason of a maintenance that a request has begun. All members see it, and an agent stores it. */
+const mark = /\(requested through .+\)$/su;
 
 export async function carryOut(
   registry: OwnRegistry,
   owning: PartitionsHost['owning'],
-  order: Order,
+  request: AdminRequest,
   from: string,
-): Promise<OrderAnswer> {
-  const { action, id } = order;
+): Promise<AdminAnswer> {
+  const { action, id } = request;
   const one = id === undefined ? undefined : registry.own.registrations.services.get(id);
   if (id !== undefined && one === undefined) {
     const known = [...registry.registrations.keys()].join(', ') || 'none';
@@ -34,11 +34,11 @@ export async function carryOut(
   }
   // An `undrain` would send requests to a server that is closing.
   if (lifetimeOf(registry).isOver || one?.isLeaving === true) throw refusal('It is stopping.');
-  if (action === 'enable' || action === 'disable') return maintain(registry, one, order, from);
+  if (action === 'enable' || action === 'disable') return maintain(registry, one, request, from);
   const partitions = one && partitionsOf(owning, one);
   if (one === undefined || partitions === undefined) throw refusal('It owns no partitions.');
   if (action === 'give-up') {
-    const numbers = decodeSet(order.partitions ?? '', partitions.count);
+    const numbers = decodeSet(request.partitions ?? '', partitions.count);
     return { notes: [], partitions: encodeSet(partitions.giveUp(numbers)) };
   }
   if (action === 'drain' && one.desired.mode.maintenance !== undefined) {
@@ -56,9 +56,9 @@ export async function carryOut(
 async function maintain(
   registry: OwnRegistry,
   one: LocalRegistration | undefined,
-  { action, reason = '', force = false }: Order,
+  { action, reason = '', force = false }: AdminRequest,
   from: string,
-): Promise<OrderAnswer> {
+): Promise<AdminAnswer> {
   const { own } = registry;
   const affected = one === undefined ? [...own.registrations.services.values()] : [one];
   const before = one ? one.desired.mode.maintenance : own.registrations.maintenanceReason;
@@ -70,7 +70,7 @@ async function maintain(
     throw refusal(`No other instance of ${last.service} is usable. To go on, give -force.`);
   }
   const marked = reason === '' && before !== undefined && mark.test(before) ? before : undefined;
-  const text = marked ?? `${reason} (ordered through ${from})`.trim();
+  const text = marked ?? `${reason} (requested through ${from})`.trim();
   await own.maintenance(action === 'enable', text, one?.id);
   if (action === 'disable') {
     const out = affected.filter(({ instance }) => instance?.mode !== 'serving').length;
