@@ -8,7 +8,7 @@ import { play } from '../scenario.ts';
 import type { Step } from '../scenario.ts';
 
 const fixtureOf = (name: string): string =>
-  readFileSync(new URL(`../../../fixtures/notes/${name}`, import.meta.url), 'utf8');
+  readFileSync(new URL(`../../../../fixtures/notes/${name}`, import.meta.url), 'utf8');
 const [first, second] = [fixtureOf('version-1'), fixtureOf('version-2')];
 const [a, b, c] = ['a', 'b', 'c'].map((node) => JSON.stringify([node, 'log']));
 
