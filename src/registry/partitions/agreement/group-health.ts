@@ -86,6 +86,13 @@ export class GroupHealth {
     return able.length < sendersMinOf(row) && mustMove;
   }
 
+  /** Whether a copy that cannot be acquired yet needs no help: its group has yet to answer, or serves and can move. */
+  get isUnderWay(): boolean {
+    const holders = this.holders.filter(({ member }) => this.peerOf(member));
+    if (holders.length === 0) return this.isAlive && !this.isConfirmed;
+    return holders.every(({ claim }) => !claim.blocked.has(this.partition));
+  }
+
   /** The intact replicas that hold the partition. One that is critical or in maintenance takes no requests, but votes. */
   get holding(): readonly Peer[] {
     return this.holders.filter(({ member }) => hasDisk(this.#intact, member));

@@ -140,6 +140,11 @@ export class LocalPartitions {
     return this.where((one) => isWanted(one) && this.#policy?.planOf(one) === undefined);
   }
 
+  /** Those of `withoutSource` whose wait does not end by itself. */
+  get withoutData(): readonly number[] {
+    return this.withoutSource.filter((one) => !this.disk.groups?.healthOf(one).isUnderWay);
+  }
+
   /** The partitions that a drain waits for. */
   get toHandOver(): readonly number[] {
     return this.where((one) => this.#policy?.delaysDrain(one, this.#failureOf(one) !== undefined));

@@ -233,7 +233,7 @@ export class Ownership implements RunningServer {
     const claims = [claim, ...Array.from(view.holders.peers.values(), (peer) => peer.claim)];
     this.#isStranded =
       waiting.length > 0 && claims.every(({ held, surplus }) => held.size + surplus.size === 0);
-    this.#warning.update(waiting, claim.wanted);
+    this.#warning.update(waiting.length > 0 ? this.reconciler.withoutData : [], claim.wanted);
   }
 
   #warnOfSharedMachines(): void {
