@@ -10,9 +10,11 @@ export interface ServiceStep {
   readonly name: string;
   /** Whether `name` is that of a service. */
   readonly isOneService: boolean;
-  /** The status of the instances after the step: also `gone`, or `changed` for a deploy. */
+  /** The status of the instances after the step: also `gone`, `changed` for a sound deploy, and `warning` for a restart loop. */
   readonly status: string;
   readonly text: string;
+  /** All its services, nodes and ids, if the reader has asked for them. The text names only a few. */
+  readonly names?: readonly string[];
 }
 
 /** Maximum number of steps that one request for the history of services returns. */

@@ -6,6 +6,7 @@ import type { InstanceChange } from '../view/service-index.ts';
 
 export type EventKind =
   | 'came'
+  | 'restarted'
   | 'went'
   | 'drained'
   | 'returned'
@@ -23,6 +24,7 @@ export interface InstanceEvent {
   readonly service: string;
   readonly node: string;
   readonly id: string;
+  readonly epoch: number;
   /** The instance's status afterwards, or `gone`. */
   readonly status: string;
   /** The names of the checks that have caused the event. */
@@ -36,12 +38,12 @@ export function eventOf({ before, now }: InstanceChange, at: number): InstanceEv
   const kind = kindOf(before, now);
   if (kind === undefined) return undefined;
   const instance = (now ?? before) as ServiceInstance; // A change has at least one of them.
-  const { service, node, id } = instance;
+  const { service, node, id, epoch } = instance;
   const status = now === undefined ? 'gone' : instanceStatusOf(now);
   let checks = noChecks;
   if (kind === 'critical' || kind === 'warning') checks = checksBehind(instance);
   if (kind === 'recovered' && before !== undefined) checks = checksBehind(before);
-  return { at, kind, service, node, id, status, checks };
+  return { at, kind, service, node, id, epoch, status, checks };
 }
 
 function kindOf(
@@ -49,7 +51,8 @@ function kindOf(
   now: InstanceChange['now'],
 ): EventKind | undefined {
   if (now === undefined) return 'went';
-  if (before === undefined || before.epoch !== now.epoch) return 'came';
+  if (before === undefined) return 'came';
+  if (before.epoch !== now.epoch) return 'restarted';
   const [was, status] = [instanceStatusOf(before), instanceStatusOf(now)];
   if (status === was) return undefined;
   if (status === 'draining') return 'drained';

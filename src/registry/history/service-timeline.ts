@@ -5,7 +5,7 @@ import { nameKey } from '../../model/services/service.ts';
 import type { ServiceStep } from '../../model/services/service-step.ts';
 import { BoundedMap } from '../../utils/bounded-map.ts';
 import { EventGroup, topicOf } from './event-group.ts';
-import type { InstanceEvent } from './instance-events.ts';
+import type { EventKind, InstanceEvent } from './instance-events.ts';
 
 export interface TimelineOptions {
   /** How many of the latest steps to keep. */
@@ -14,12 +14,17 @@ export interface TimelineOptions {
   readonly service?: string | undefined;
   /** Keeps only the events on this node. */
   readonly node?: string | undefined;
+  /** Gives each step its `names`, for a search. */
+  readonly withNames?: boolean;
 }
 
 type EventsFrom = (index: number) => Iterable<readonly [index: number, event: InstanceEvent]>;
 
 /** Maximum number of instances, services and nodes whose latest step a reader of the history remembers. */
 const followedMax = 50_000;
+
+const faults: ReadonlySet<EventKind> = new Set(['failed', 'critical', 'warning', 'maintenance']);
+const returns: ReadonlySet<EventKind> = new Set(['recovered', 'returned', 'came', 'restarted']);
 
 export class ServiceTimeline {
   readonly #eventsFrom: EventsFrom;
@@ -41,7 +46,8 @@ export class ServiceTimeline {
       this.#next = index + 1;
     }
     this.#groups = this.#groups.slice(-this.#options.max);
-    return this.#groups.map((group) => group.step());
+    if (this.#options.withNames !== true) return this.#groups.map((group) => group.step());
+    return this.#groups.map((group) => ({ ...group.step(), names: group.names }));
   }
 
   #isWanted(event: InstanceEvent): boolean {
@@ -51,26 +57,34 @@ export class ServiceTimeline {
     );
   }
 
-  /** An event joins a recent group of its topic that has its service or its node. */
   #fold(index: number, event: InstanceEvent): void {
-    const instanceKey = placeOf(event);
-    const previous = this.#latest.get(instanceKey);
-    // Most instances come with a check that has not passed yet. Its first pass is a part of the deploy.
-    const isStart =
-      event.kind === 'recovered' && previous?.topic === 'deploy' && previous.isOpenAt(event.at);
-    const kind = isStart ? 'started' : event.kind;
-    const topic = topicOf(kind);
-    // A fault after this recovery would look as if both instances had been out together.
-    if ((kind === 'recovered' || kind === 'returned') && previous?.topic !== 'deploy')
-      previous?.close();
+    const place = placeOf(event);
+    const previous = this.#latest.get(place);
+    // Most instances come with a check that has not passed yet. Its first pass belongs to the line in which it came.
+    if (event.kind === 'recovered' && previous?.topic === 'deploy' && previous.isOpenAt(event.at)) {
+      previous.add('started', event);
+      return;
+    }
+    const faultKey = `fault at ${place}`;
+    // A later fault of another instance would look as if both had been out together.
+    if (returns.has(event.kind)) this.#latest.get(faultKey)?.close();
+    const group = this.#groupFor(index, event, previous);
+    group.add(event.kind, event);
+    this.#latest.set(place, group);
+    if (faults.has(event.kind)) this.#latest.set(faultKey, group);
+  }
+
+  /** An event joins a recent group of its topic that has its service or its node. */
+  #groupFor(index: number, event: InstanceEvent, previous: EventGroup | undefined): EventGroup {
+    const topic = topicOf(event.kind);
     const keys = [`${topic} of ${event.service}`, `${topic} on ${event.node}`];
     const open = keys
       .map((key) => this.#latest.get(key))
       // A group before the instance's previous one would show its events in the wrong order.
       .find((group) => group?.isOpenAt(event.at) && group.index >= (previous?.index ?? 0));
-    const group = open ?? new EventGroup(index, topic, event.at);
+    const group = open ?? new EventGroup(index, topic, event);
     if (open === undefined) this.#groups.push(group);
-    group.add(kind, event, group !== previous);
-    for (const key of [instanceKey, ...keys]) this.#latest.set(key, group);
+    for (const key of keys) this.#latest.set(key, group);
+    return group;
   }
 }

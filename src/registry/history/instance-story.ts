@@ -1,0 +1,59 @@
+/** What has happened to one instance within one line of the history, in its order. */
+
+import type { EventKind, InstanceEvent } from './instance-events.ts';
+
+/** `started` is the first pass of a new instance. `came-back` is a process that registers an instance again. */
+export type StepKind = EventKind | 'started' | 'came-back';
+
+/** Something that has happened `count` times in a row. */
+export interface Repeated {
+  readonly kind: StepKind;
+  count: number;
+}
+
+/** A return implies these, so they would only hide how often it has happened. */
+const impliedByReturn: ReadonlySet<StepKind> = new Set(['started', 'drained', 'went']);
+
+export class InstanceStory {
+  readonly happened: Repeated[] = [];
+  #last: InstanceEvent;
+  #hasPassed = true;
+
+  constructor(first: InstanceEvent) {
+    this.#last = first;
+  }
+
+  get last(): InstanceEvent {
+    return this.#last;
+  }
+
+  /** False if the instance came with a critical check, which has not passed since. */
+  get hasPassed(): boolean {
+    return this.#hasPassed;
+  }
+
+  get restarts(): number {
+    const restarts = this.happened.filter(({ kind }) => kind === 'restarted');
+    return restarts.reduce((sum, { count }) => sum + count, 0);
+  }
+
+  add(given: StepKind, event: InstanceEvent): void {
+    const kind = this.#kindOf(given, event);
+    const isReturn = kind === 'restarted' || kind === 'came-back';
+    if (isReturn) {
+      this.happened.length =
+        this.happened.findLastIndex((past) => !impliedByReturn.has(past.kind)) + 1;
+    }
+    if (isReturn || kind === 'came') this.#hasPassed = event.status !== 'critical';
+    if (kind === 'started') this.#hasPassed = true;
+    const latest = this.happened.at(-1);
+    if (latest?.kind === kind) latest.count += 1;
+    else this.happened.push({ kind, count: 1 });
+    this.#last = event;
+  }
+
+  #kindOf(kind: StepKind, { epoch }: InstanceEvent): StepKind {
+    if (kind !== 'came' || this.#last.kind !== 'went') return kind;
+    return epoch === this.#last.epoch ? 'came-back' : 'restarted';
+  }
+}
