@@ -86,10 +86,11 @@ async function showInstances(
     services: [service, nodeRecordService],
     avoided: true,
   });
-  const { outdated, ...listed } = answer as InstancesResponse; // The agent sends this type.
+  const { outdated, unlisted = '', ...listed } = answer as InstancesResponse; // The agent sends this type.
   const instances = await explained(context, listed);
   if (context.signal.aborted) return interrupted;
   if (outdated !== '') context.err(`The registry is frozen. ${printable(outdated)}\n`);
+  if (unlisted !== '') context.err(`${printable(unlisted)}\n`);
   if (format === 'json') context.out(json(instances));
   if (instances.length === 0)
     return fail(context, unknownText(service, await serviceNames(client)));

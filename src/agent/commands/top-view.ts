@@ -3,7 +3,8 @@
 import { styleText } from 'node:util';
 
 import { avoidanceText } from '../../model/services/avoidance.ts';
-import type { TopRecord, TopStep } from '../../ports/rpc/extensions/top-command.ts';
+import type { TopRecord } from '../../ports/rpc/extensions/top-command.ts';
+import type { TopStep } from '../../ports/rpc/extensions/top-steps.ts';
 import { columns } from './columns.ts';
 import { printable } from './printable.ts';
 import { clipped, hanging, wrapped } from './wrapped.ts';
@@ -80,13 +81,14 @@ export function topText(record: TopRecord, { colour, window, wrapAt }: TopViewOp
   return [...head, ...texts].join('\n');
 }
 
-function headOf({ observer, now, members, services, freeze }: TopRecord): readonly string[] {
+function headOf(record: TopRecord): readonly string[] {
+  const { observer, now, members, services, freeze, unlisted = '' } = record;
   return [
     `${clockText(now, now)}  ${observer} sees ${countsText('member', members)}`,
     services === undefined
       ? 'This agent has no registry, so it knows no services.'
       : countsText('service', services),
-    ...(freeze === '' ? [] : [freeze]),
+    ...[freeze, unlisted].filter((remark) => remark !== ''),
   ];
 }
 

@@ -29,6 +29,8 @@ export class InstanceRecord {
   /** When the instance became usable, for slow start. `undefined` while it is not usable. */
   usableSince: number | undefined;
   readonly load = new Load();
+  /** How many requests the instance has got since the client last avoided it. */
+  callsSinceAvoided = 0;
   /** Set at the first request, if outlier detection is on. */
   outlier: OutlierStats | undefined;
   isDropped = false;

@@ -1,6 +1,6 @@
 /** The finding of `folkmoot doctor` about instances that callers avoid. */
 
-import { avoidanceOf, avoidanceText } from '../../model/services/avoidance.ts';
+import { avoidanceOf, avoidanceText, unlistedText } from '../../model/services/avoidance.ts';
 import type { AvoidedInstance } from '../../model/services/avoidance.ts';
 import type { Finding } from './examination.ts';
 import { listed } from './words.ts';
@@ -13,7 +13,8 @@ export function callerFindings(
   const worstFirst = avoided.toSorted((a, b) => b.callers.length - a.callers.length);
   const each = ({ id, node, callers }: AvoidedInstance): string =>
     `${id} on ${node} is ${avoidanceText(avoidanceOf(callers), now)}`;
-  const count = `${avoided.length} ${avoided.length === 1 ? 'instance' : 'instances'}`;
+  const least = unlistedText(avoided) === '' ? '' : 'more than ';
+  const count = `${least}${avoided.length} ${avoided.length === 1 ? 'instance' : 'instances'}`;
   return [
     {
       check: 'callers',

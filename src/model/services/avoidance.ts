@@ -14,6 +14,8 @@ export interface AvoidingCaller {
   readonly reason: AvoidanceReason;
   /** Since when, in Unix milliseconds by this node's clock. It is exact to a second or two. */
   readonly since: number;
+  /** How many more instances this member avoids than its answer had room for. Absent if the answer is complete. */
+  readonly unlisted?: number;
 }
 
 /** An instance that at least one caller avoids now. */
@@ -53,4 +55,12 @@ export function avoidancesOf(avoided: readonly AvoidedInstance[]): ReadonlyMap<s
 /** Formats `avoided by 2 callers: failing (web-1, web-2), for 40 s`. */
 export function avoidanceText({ text, callers, since }: Avoidance, now: number): string {
   return `${text} (${callers}), for ${formatAge(now - since)}`;
+}
+
+/** Says that further instances are avoided, which no view can name. Returns `''` if the list is complete. */
+export function unlistedText(avoided: readonly AvoidedInstance[]): string {
+  const cut = avoided.flatMap(({ callers }) => callers.filter(({ unlisted }) => unlisted));
+  const counts = new Set(cut.map(({ node, unlisted }) => `${unlisted} more by ${node}`));
+  if (counts.size === 0) return '';
+  return `The list of avoided instances is not complete, because an answer holds only about 100: ${namesText([...counts])}.`;
 }

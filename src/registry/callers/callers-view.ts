@@ -1,6 +1,15 @@
 /** Which instances the members' clients avoid now. It asks only when somebody looks, and once for all who look. */
 
-import { defer, Observable, of, repeat } from 'rxjs';
+import {
+  defer,
+  distinctUntilChanged,
+  map,
+  Observable,
+  of,
+  repeat,
+  startWith,
+  switchMap,
+} from 'rxjs';
 
 import type { AvoidedInstance, AvoidingCaller } from '../../model/services/avoidance.ts';
 import type { ServiceInstance } from '../api.ts';
@@ -11,14 +20,21 @@ import type { MemberCallers, Reports } from './member-callers.ts';
 
 export interface CallersSources {
   readonly clock: Clock;
-  readonly index: Pick<ServiceIndex, 'services' | 'instancesOf'>;
+  readonly index: Pick<ServiceIndex, 'services' | 'instancesOf' | 'instance'>;
+  /** Emits after each change of the index. */
+  readonly changed$: Observable<unknown>;
   /** Absent if the registry does not run on gossip. */
   readonly members: Pick<MemberCallers, 'ask' | 'pace'> | undefined;
 }
 
+/** What the callers have said of each process. */
+type Found = ReadonlyMap<ServiceInstance, AvoidedInstance>;
+
+const nothingFound: Found = new Map();
+
 export class CallersView {
   readonly #sources: CallersSources;
-  #result: Promise<readonly AvoidedInstance[]> = Promise.resolve([]);
+  #result = Promise.resolve(nothingFound);
   /** Until this time, viewers get `#result` and cause no query. */
   #freshUntil = -Infinity;
 
@@ -26,14 +42,23 @@ export class CallersView {
     this.#sources = sources;
   }
 
-  /** Emits the result of each query, and causes queries while it has a subscriber. */
+  /** Emits the result of each query, and again when one of its processes has ended. It causes queries while it has a subscriber. */
   get avoided$(): Observable<readonly AvoidedInstance[]> {
-    const { clock, members } = this.#sources;
+    const { clock, members, changed$ } = this.#sources;
     if (members === undefined) return of([]);
     const due$ = new Observable<void>((subscriber) =>
       clock.after(Math.max(1, this.#freshUntil - clock.now()), () => subscriber.next()),
     );
-    return defer(() => this.readOrNone()).pipe(repeat({ delay: () => due$ }));
+    const whileRunning$ = (found: Found): Observable<readonly AvoidedInstance[]> =>
+      changed$.pipe(
+        startWith(undefined),
+        map(() => this.#runningIn(found)),
+        distinctUntilChanged((before, now) => before.length === now.length),
+      );
+    return defer(() => this.#find().catch(() => nothingFound)).pipe(
+      repeat({ delay: () => due$ }),
+      switchMap(whileRunning$),
+    );
   }
 
   /** For a view that must also work while the node cannot send a query, as after its leave. */
@@ -41,7 +66,19 @@ export class CallersView {
     return this.read().catch(() => []);
   }
 
-  read(): Promise<readonly AvoidedInstance[]> {
+  async read(): Promise<readonly AvoidedInstance[]> {
+    return this.#runningIn(await this.#find());
+  }
+
+  /** A result serves for some seconds, and says nothing of a process that has started since. */
+  #runningIn(found: Found): readonly AvoidedInstance[] {
+    const { index } = this.#sources;
+    return [...found].flatMap(([{ node, id, epoch }, avoided]) =>
+      index.instance(node, id)?.epoch === epoch ? [avoided] : [],
+    );
+  }
+
+  #find(): Promise<Found> {
     const { clock, members } = this.#sources;
     if (members !== undefined && clock.now() >= this.#freshUntil) {
       const { waitMs, againMs } = members.pace;
@@ -52,19 +89,23 @@ export class CallersView {
     return this.#result;
   }
 
-  #avoidedIn(reports: Reports, askedAt: number): readonly AvoidedInstance[] {
-    if (reports.size === 0) return [];
+  #avoidedIn(reports: Reports, askedAt: number): Found {
+    if (reports.size === 0) return nothingFound;
     const callersOf = new Map<number, AvoidingCaller[]>();
     for (const node of [...reports.keys()].toSorted()) {
-      for (const { fingerprint, reason, ageMs } of reports.get(node) ?? []) {
-        callersOf.getOrInsert(fingerprint, []).push({ node, reason, since: askedAt - ageMs });
+      const { entries = [], unlisted = 0 } = reports.get(node) ?? {};
+      for (const { fingerprint, reason, ageMs } of entries) {
+        const caller = { node, reason, since: askedAt - ageMs, ...(unlisted > 0 && { unlisted }) };
+        callersOf.getOrInsert(fingerprint, []).push(caller);
       }
     }
-    return this.#instances().flatMap((instance) => {
+    const found = new Map<ServiceInstance, AvoidedInstance>();
+    for (const instance of this.#instances()) {
       const { service, node, id } = instance;
       const callers = callersOf.get(fingerprintOf(instance));
-      return callers === undefined ? [] : [{ service, node, id, callers }];
-    });
+      if (callers !== undefined) found.set(instance, { service, node, id, callers });
+    }
+    return found;
   }
 
   #instances(): readonly ServiceInstance[] {

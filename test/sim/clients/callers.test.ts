@@ -2,9 +2,13 @@
 
 import { expect, it } from 'vitest';
 
+import { unlistedText } from '../../../src/model/services/avoidance.ts';
 import { startPricing } from '../../support/simulation/pricing.ts';
 
 type Cluster = Awaited<ReturnType<typeof startPricing>>['cluster'];
+
+/** It lives as long as the module, because a registry holds its clients weakly. */
+const client = { isReported: () => true };
 
 const avoidedIn = (cluster: Cluster) => cluster.call('viewer', (registry) => registry.avoided());
 
@@ -74,4 +78,73 @@ it('refuses a program after the leave, and lets the views go on without callers'
   await cluster.call('viewer', (__, node) => node.leave());
   await expect(avoidedIn(cluster)).rejects.toMatchObject({ code: 'ERR_STATE' });
   expect(await cluster.call('viewer', ({ callers }) => callers.readOrNone())).toEqual([]);
+});
+
+it.each([
+  [400, ['slow']],
+  [45, ['slow']],
+  [35, []],
+])('beside a server of 20 ms, one that turns to %i ms is named for %j', async (ms, reasons) => {
+  const { cluster, bad } = await startPricing({ callers: 1, answerMs: 20 });
+  using _ = cluster;
+  const read = async () => (await avoidedIn(cluster)).map(({ callers }) => callers[0]?.reason);
+  await cluster.run(3_000);
+  bad.answerMs = ms;
+  await cluster.run(10_000);
+  expect(await read()).toEqual(reasons);
+  bad.answerMs = 20;
+  await cluster.run(12_000);
+  expect(await read()).toEqual([]);
+});
+
+it('gives the age of the present incident, and not of an earlier one', async () => {
+  const { cluster, bad } = await startPricing({ callers: 1 });
+  using _ = cluster;
+  for (const status of [500, 200]) {
+    bad.status = status;
+    await cluster.run(status === 500 ? 3_000 : 20_000);
+  }
+  bad.status = 500;
+  const brokenAt = await cluster.call('viewer', () => Date.now());
+  await cluster.run(3_000);
+  const since = expect.toSatisfy((at: number) => Math.abs(at - brokenAt) < 2_000);
+  expect(await avoidedIn(cluster)).toMatchObject([{ callers: [{ since }] }]);
+});
+
+it('says nothing of a restarted process, before the callers are asked again', async () => {
+  const { cluster, bad } = await startPricing({ callers: 1 });
+  using _ = cluster;
+  bad.status = 500;
+  await cluster.run(3_000);
+  const seen: number[] = [];
+  await cluster.call('viewer', ({ callers }) =>
+    callers.avoided$.subscribe(({ length }) => seen.push(length)),
+  );
+  await cluster.until(() => seen.length > 0);
+  const { queries } = await countsOf(cluster);
+  bad.status = 200;
+  cluster.crash('bad');
+  cluster.restart('bad');
+  await cluster.run(2_000);
+  expect(await avoidedIn(cluster)).toEqual([]);
+  expect([seen, (await countsOf(cluster)).queries]).toEqual([[1, 0], queries]);
+});
+
+it('says how many instances a caller avoids beyond those that its answer names', async () => {
+  const { cluster } = await startPricing({ callers: 0, idle: 3 });
+  using _ = cluster;
+  for (const name of ['idle1', 'idle2', 'idle3']) {
+    await cluster.call(name, async (registry) => {
+      for (let port = 1; port <= 50; port += 1)
+        await registry.register('many', { id: `many-${port}`, port });
+    });
+  }
+  await cluster.settle();
+  await cluster.call('good', (registry) => {
+    for (const instance of registry.listed('many'))
+      registry.avoidances.add(instance, 'refusing', new WeakRef(client));
+  });
+  const avoided = await avoidedIn(cluster);
+  expect(avoided.length).toBeGreaterThan(90);
+  expect(unlistedText(avoided)).toMatch(new RegExp(`: ${150 - avoided.length} more by good\\.$`));
 });

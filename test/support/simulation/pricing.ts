@@ -11,19 +11,26 @@ interface PricingScenario {
   readonly callers: number;
   /** The members that neither serve nor call, beside `viewer`. */
   readonly idle?: number;
+  /** The time that a sound server takes. */
+  readonly answerMs?: number;
 }
 
-/** The servers are `good` and `bad`. A test sets the status with which `bad` answers. */
-export async function startPricing({ callers, idle = 0 }: PricingScenario) {
+/** The servers are `good` and `bad`. A test sets the status with which `bad` answers, and after what time. */
+export async function startPricing({ callers, idle = 0, answerMs = 0 }: PricingScenario) {
   const named = (prefix: string, length: number) =>
     Array.from({ length }, (_, at) => `${prefix}${at + 1}`);
   const nodes = ['viewer', 'good', 'bad', ...named('caller', callers), ...named('idle', idle)];
-  const bad = { status: 200 };
+  const good = { status: 200, answerMs };
+  const bad = { ...good };
   const cluster = await startCluster({ nodes }, async (node) => {
     const registry = (await createRegistry(node)) as ServiceRegistry;
     if (node.name === 'good' || node.name === 'bad') {
-      const status = () => (node.name === 'bad' ? bad.status : 200);
-      createServer((_, response) => response.writeHead(status()).end()).listen(80);
+      const own = node.name === 'bad' ? bad : good;
+      createServer((_, response) => {
+        const answer = () => response.writeHead(own.status).end();
+        if (own.answerMs === 0) answer();
+        else setTimeout(answer, own.answerMs);
+      }).listen(80);
       await registry.register('pricing', { port: 80 });
     }
     if (node.name.startsWith('caller')) {

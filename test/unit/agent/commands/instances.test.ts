@@ -36,10 +36,17 @@ interface Scenario {
   readonly failed?: readonly (readonly [string, number])[];
   readonly columns?: number;
   readonly outdated?: string;
+  readonly unlisted?: string;
 }
 
 async function agentWith(instances: readonly ServiceInstance[], scenario: Scenario = {}) {
-  const { outputs = async () => [result], columns, outdated = '', failed = [] } = scenario;
+  const {
+    outputs = async () => [result],
+    columns,
+    outdated = '',
+    failed = [],
+    unlisted,
+  } = scenario;
   const asked: string[] = [];
   // Only the test ends the time for fetching ages, so that a slow machine loses none.
   const deadline = new AbortController();
@@ -55,7 +62,7 @@ async function agentWith(instances: readonly ServiceInstance[], scenario: Scenar
     ...(columns && { terminal: { columns: () => columns, rows: () => 24, colour: false } }),
     extensions: new Map([
       ['folkmoot-outputs', { ask: askOwner }],
-      ['folkmoot-instances', { ask: async () => ({ instances, outdated, failed }) }],
+      ['folkmoot-instances', { ask: async () => ({ instances, outdated, failed, unlisted }) }],
       [
         'folkmoot-services',
         { ask: async () => [{ service: 'web', healthy: 1, instances: 1, tags: [] }] },
@@ -88,11 +95,12 @@ it('lists troubled instances first with their reasons, and asks only their live 
               { ...result, name: 'tcp', status: 'passing' },
             ],
       outdated: '3 of 6 members failed.',
+      unlisted: 'The list is not complete.',
     },
   );
   expect(await cli.run('instances web')).toEqual({
     exitCode: 0,
-    err: 'The registry is frozen. 3 of 6 members failed.\n',
+    err: 'The registry is frozen. 3 of 6 members failed.\nThe list is not complete.\n',
     out: `STATUS       NODE  ADDRESS      WEIGHT
 failed       f     10.0.0.1:80  1
   member f has failed; for the cause, run: folkmoot why f

@@ -103,7 +103,7 @@ it('an instance that hangs gets only probes, and is reported as slow', async () 
     );
     clock.now += 5_000;
   }
-  expect(add).toHaveBeenLastCalledWith(at(0), 'slow', expect.any(WeakRef));
+  expect(add).toHaveBeenLastCalledWith(at(0), 'slow', expect.any(WeakRef), expect.any(Number));
 });
 
 it.each([
