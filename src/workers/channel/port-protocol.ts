@@ -131,9 +131,14 @@ export type ToHost =
     }
   /**
    * The keys after a keyring change. The main thread stores them, to pass them to a restarted engine. `version` is the
-   * number of keyring changes so far. `version` is set only if several processes share the node.
+   * number of keyring changes so far. `version` and `configured` are set only if several processes share the node.
    */
-  | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
+  | {
+      readonly kind: 'keys';
+      readonly keys: readonly Uint8Array[];
+      readonly version?: number;
+      readonly configured?: readonly Uint8Array[] | undefined;
+    };
 
 export type ToEngine =
   | { readonly kind: 'command'; readonly id: number; readonly command: Command }

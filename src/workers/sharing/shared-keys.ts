@@ -5,12 +5,18 @@
  * are outdated. The process then copies the keys from any other process whose keys have a higher version.
  */
 
+import { isDeepStrictEqual } from 'node:util';
+
 import type { KeyringAccess } from '../../core/messaging/keyring.ts';
+import { sameBytes } from '../../utils/bytes.ts';
+import { reviewKeys } from './start-keys.ts';
 
 export interface VersionedKeys {
   /** The encryption keys. The first is the primary key, which encrypts outgoing messages. */
   readonly keys: readonly Uint8Array[];
   readonly version: number;
+  /** The keys that the node owes to the options of its processes. See {@link reviewKeys}. 0.17.0 does not send them. */
+  readonly configured?: readonly Uint8Array[] | undefined;
 }
 
 export class SharedKeys {
@@ -35,7 +41,21 @@ export class SharedKeys {
   }
 
   changed(keys: readonly Uint8Array[]): void {
-    if (!this.#isAdopting) this.#set({ keys, version: this.#present.version + 1 });
+    if (this.#isAdopting) return;
+    const { version, configured } = this.#present;
+    const kept = configured?.filter((key) => keys.some((other) => sameBytes(key, other)));
+    this.#set({ keys, version: version + 1, configured: kept });
+  }
+
+  /** Takes the keys in the options of each process. Drops the spare keys that all have given up, and counts them. */
+  follow(processes: readonly (readonly Uint8Array[])[]): number {
+    const keyring = this.#keyring;
+    if (keyring === undefined) return 0;
+    const { keys, configured: before = [] } = this.#present;
+    const { configured, dropped } = reviewKeys(keys, before, processes);
+    for (const key of dropped) keyring.remove(key);
+    if (!isDeepStrictEqual(configured, before)) this.#set({ ...this.#present, configured });
+    return dropped.length;
   }
 
   /** Replaces the keys with those in `theirs`, if `theirs` has a higher version. */

@@ -55,7 +55,8 @@ export async function startShared(
       // Without the file, a new process could start an engine that knows no members.
       void presence?.then((socket) => socket?.keep());
       const message = (sent: ToHost): void => {
-        if (sent.kind === 'keys') remember({ keysVersion: sent.version ?? 0 });
+        if (sent.kind === 'keys')
+          remember({ keysVersion: sent.version ?? 0, configuredKeys: sent.configured });
         instanceListener.message(sent);
       };
       instance = new SharedInstance({

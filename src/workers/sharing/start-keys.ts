@@ -1,6 +1,6 @@
 /**
- * Compares the keys in the options of a new process with those of the shared node. The node keeps its own, so a
- * process that is meant to replace a leaked key must not start as if it had done so.
+ * Compares the keys in the options of the processes with those of the shared node. A new process adds no key to the
+ * node, so one that is meant to replace a leaked key must not start as if it had done so.
  */
 
 import { sameBytes } from '../../utils/bytes.ts';
@@ -24,6 +24,27 @@ export function fitsNode(given: Keys, node: NodeKeys): boolean {
 /** Whether the node accepts a key that was taken out of the configuration, or was never put there. */
 export function keepsOtherKeys(given: Keys, node: NodeKeys): boolean {
   return !isUnchanged(given, node) && !node.present.every((key) => has(given, key));
+}
+
+/**
+ * Decides which of the `present` keys the node owes to the options of its processes, and which it must drop.
+ *
+ * A key counts as `configured` from the moment when all processes have it. When none has it any more, it is `dropped`,
+ * as after a restart. So a key that a rotation has only installed stays, even if one process with it comes and goes.
+ */
+export function reviewKeys(
+  present: Keys,
+  configuredBefore: Keys,
+  processes: readonly Keys[],
+): { readonly configured: Keys; readonly dropped: Keys } {
+  const isInAll = (key: Uint8Array): boolean => processes.every((keys) => has(keys, key));
+  const isInAny = (key: Uint8Array): boolean => processes.some((keys) => has(keys, key));
+  const wasConfigured = (key: Uint8Array): boolean => has(configuredBefore, key);
+  const spare = present.slice(1);
+  return {
+    configured: present.filter((key) => (wasConfigured(key) ? isInAny(key) : isInAll(key))),
+    dropped: spare.filter((key) => wasConfigured(key) && !isInAny(key)),
+  };
 }
 
 /** After a rotation by gossip, a worker may restart with the configuration that the others were started with. */

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { fitsNode, keepsOtherKeys } from '../../../src/workers/sharing/start-keys.ts';
+import { fitsNode, keepsOtherKeys, reviewKeys } from '../../../src/workers/sharing/start-keys.ts';
 
 const keysOf = (digits: string) => digits.split('').map((digit) => Buffer.alloc(16, digit));
 
@@ -21,4 +21,19 @@ it.each([
   const node = { atStart: keysOf(atStart), present: keysOf(present) };
   const start = keepsOtherKeys(keysOf(given), node) ? 'warns' : 'starts';
   expect(fitsNode(keysOf(given), node) ? start : 'is refused').toBe(outcome);
+});
+
+it.each([
+  ['all processes have both keys', '12', '', '12 12', '12', ''],
+  ['one process still has the spare key', '12', '12', '12 1', '12', ''],
+  ['the last process with the spare key has ended', '12', '12', '1 1', '1', '2'],
+  ['no process has an installed key', '12', '1', '1 1', '1', ''],
+  ['only one process has an installed key', '12', '1', '1 12', '1', ''],
+  ['no process has the primary key', '21', '12', '1', '1', ''],
+  ['all processes have a key that is not installed', '1', '1', '12', '1', ''],
+])('the keys of a node if %s', (_, present, before, processes, configured, dropped) => {
+  expect(reviewKeys(keysOf(present), keysOf(before), processes.split(' ').map(keysOf))).toEqual({
+    configured: keysOf(configured),
+    dropped: keysOf(dropped),
+  });
 });
