@@ -10,6 +10,8 @@ import { randomInteger } from '../utils/random.ts';
 import type { Random } from '../utils/random.ts';
 import type { CheckStatus } from '../model/services/service.ts';
 import { timerDelay } from '../utils/timer.ts';
+import { restrictionTo } from './authorities.ts';
+import type { Restriction } from './authorities.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { Closer } from './closer.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
@@ -84,6 +86,7 @@ export class CheckHost {
   readonly #pipes: Semaphore;
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
+  #restriction: Restriction | undefined;
   /** The earliest time for the next retry of any check that has never passed. Such retries share one rate limit. */
   #retryAt = Number.NEGATIVE_INFINITY;
   #shortageReportedAt = Number.NEGATIVE_INFINITY;
@@ -102,6 +105,11 @@ export class CheckHost {
 
   watchMain(beat: SharedArrayBuffer, intervalMs: number): void {
     this.#beat.watch(beat, intervalMs);
+  }
+
+  /** Takes the authorities that the main thread trusts. Only another thread has different ones. */
+  trust(authorities: readonly string[]): void {
+    if (this.#options.isInThread) this.#restriction = restrictionTo(authorities);
   }
 
   answered(result: CheckRunResult): void {
@@ -166,7 +174,8 @@ export class CheckHost {
       const here: Runner['run'] = (signal) => runProbe(probe, signal, this.#closer);
       // A preload or the program may have given the main thread a certificate or a resolver that this thread lacks.
       const hereOrOnMain: Runner['run'] = async (signal) => {
-        const outcome = await runProbe(probe, signal, this.#closer);
+        const restricted = this.#restriction?.applyTo(probe) ?? probe;
+        const outcome = await runProbe(restricted, signal, this.#closer);
         if (outcome.isTargetUnknown !== true) return outcome;
         return this.#mainRuns.run(
           { id, check: name, timeoutMs: timerDelay(timeoutMs), probe },

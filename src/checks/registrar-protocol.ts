@@ -45,6 +45,8 @@ export type RegistrarRequest =
   | { readonly kind: 'take-results' }
   /** Publishes the statuses that `take-results` has returned. */
   | { readonly kind: 'release-results' }
+  /** Gives the registrar the default certificate authorities of the main thread, in PEM. */
+  | { readonly kind: 'trust'; readonly authorities: readonly string[] }
   /** Gives the registrar the shared memory in which the main thread writes a heartbeat every `beatIntervalMs`. */
   | {
       readonly kind: 'watch-main';

@@ -121,6 +121,9 @@ export class Registrar {
       case 'release-results':
         await this.#results.releaseTaken();
         return done;
+      case 'trust':
+        this.#host.trust(request.authorities);
+        return done;
       case 'watch-main':
         this.#host.watchMain(request.beat, request.beatIntervalMs);
         return done;

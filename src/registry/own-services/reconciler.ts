@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { Subject } from 'rxjs';
 
+import { usesDefaultAuthorities } from '../../checks/authorities.ts';
 import type { RegistrationSpec } from '../../checks/check-spec.ts';
 import { MainBeat } from '../../checks/main-beat.ts';
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
@@ -16,6 +17,7 @@ import { errorCode } from '../../utils/error-message.ts';
 import { CheckIds } from '../options/check-ids.ts';
 import { assertWithin } from '../options/service-values.ts';
 import { warnOfAddress } from './address-warnings.ts';
+import { AuthorityWatch } from './authority-watch.ts';
 import type { LocalRegistration, OwnChange } from './local-registration.ts';
 import { modeStateOf } from './own-mode.ts';
 import type { DesiredService, OwnOptions } from './registration-types.ts';
@@ -41,6 +43,10 @@ export class Reconciler {
   #beat: MainBeat | undefined;
   /** The heartbeat that the registrar has. */
   #beatSent: MainBeat | undefined;
+  /** The registrations whose checks use the program's certificate authorities. */
+  readonly #trusting = new Set<LocalRegistration>();
+  /** It exists only while such a check needs it. */
+  #authorities: AuthorityWatch | undefined;
 
   constructor(options: OwnOptions) {
     this.options = options;
@@ -75,7 +81,7 @@ export class Reconciler {
         different = changes.filter(isDifferent);
         return this.#requestFor(changes.length === 1 ? changes : different, awaitSpread);
       };
-      await this.options.ask(wordsFor(changes), build, () => this.#watchMain());
+      await this.options.ask(wordsFor(changes), build, () => this.#prepareRegistrar());
     } catch (error) {
       // If the node has ended, all members drop its services anyway.
       const isRemoval = changes.every(({ wanted }) => wanted === undefined);
@@ -99,6 +105,7 @@ export class Reconciler {
    */
   restore(published: readonly string[]): void {
     this.#beatSent = undefined;
+    this.#authorities?.registrarLost();
     for (const one of this.all) {
       one.lifecycle.send({ type: 'registrar-lost' });
       one.restore().catch(this.warnOfLoss(one.id));
@@ -122,12 +129,17 @@ export class Reconciler {
     this.aliased[kinds.has('alias') ? 'add' : 'delete'](registration);
     this.#watching[kinds.has('event-loop') ? 'add' : 'delete'](registration);
     if (this.#watching.size === 0) this.#stopBeat();
+    const isTrusting = specs.some(({ probe }) => usesDefaultAuthorities(probe));
+    this.#trusting[isTrusting ? 'add' : 'delete'](registration);
+    if (this.#trusting.size === 0) this.#stopAuthorities();
   }
 
   /** Called when the node is shut down. */
   end(): void {
     this.#watching.clear();
     this.#stopBeat();
+    this.#trusting.clear();
+    this.#stopAuthorities();
     this.aliased.clear();
     this.aliased$.complete();
   }
@@ -219,7 +231,10 @@ export class Reconciler {
     };
   }
 
-  async #watchMain(): Promise<void> {
+  /** Gives the registrar what the checks need to know of the main thread, before their first run. */
+  async #prepareRegistrar(): Promise<void> {
+    if (this.#trusting.size > 0)
+      await (this.#authorities ??= new AuthorityWatch(this.options.ask)).send();
     if (this.#watching.size === 0) return;
     const beat = (this.#beat ??= new MainBeat());
     if (this.#beatSent === beat) return;
@@ -229,6 +244,11 @@ export class Reconciler {
       beatIntervalMs: beat.intervalMs,
     }));
     this.#beatSent = beat;
+  }
+
+  #stopAuthorities(): void {
+    this.#authorities?.stop();
+    this.#authorities = undefined;
   }
 
   #stopBeat(): void {
