@@ -4,6 +4,7 @@
  */
 
 import { errorCode } from '../utils/error-message.ts';
+import { unlessForbidden } from '../system/files/forbidden.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;
@@ -116,7 +117,7 @@ export class LogFile {
         await file.append(part);
         bytes += part.length;
       }
-      await file.sync();
+      await file.sync().catch(unlessForbidden);
       // Lock the new file before it takes the place of the old one, so that the path is never unlocked.
       await this.#locked(file);
       const identity = await file.identity();

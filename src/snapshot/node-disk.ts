@@ -6,6 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorCode } from '../utils/error-message.ts';
+import { unlessForbidden } from '../system/files/forbidden.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 export const nodeDisk: Disk = {
@@ -30,7 +31,8 @@ export const nodeDisk: Disk = {
     await rm(path, { force: true });
     const handle = await open(path, 'wx', mode);
     try {
-      await handle.chmod(mode); // Set the mode again, because `open` applies the umask.
+      // Set the mode again, because `open` applies the umask.
+      await handle.chmod(mode).catch(unlessForbidden);
       return new NodeDiskFile(handle);
     } catch (error) {
       await handle.close();

@@ -174,3 +174,20 @@ it.each([
     );
   },
 );
+
+it('under --permission, a node compacts its snapshot and saves its keys', () => {
+  const [key, next] = [1, 2].map((byte) => Buffer.alloc(16, byte).toString('base64'));
+  using project = new HostProject({
+    keyring: JSON.stringify([key]),
+    snapshot: 'clock: 1\n'.repeat(20_000),
+    'app.mjs': `
+      import { readFileSync, statSync } from 'node:fs';
+      import { createNode } from 'folkmoot';
+      const node = await createNode({ bind: '127.0.0.1:0', logger: false, snapshot: 'snapshot', keyringFile: 'keyring' });
+      await node.keys.install('${next}');
+      await node.stop();
+      console.log(JSON.parse(readFileSync('keyring')).length, statSync('snapshot').size < 1_000);`,
+  });
+  const flags = '--permission --allow-fs-read=* --allow-fs-write=* --allow-worker --allow-net';
+  expect(project.node([...flags.split(' '), '--no-warnings', 'app.mjs'])).toBe('2 true\n');
+});
