@@ -147,7 +147,7 @@ export class EtcdBackend implements Backend {
     const pending = this.#lease;
     // The write that has asked for a lease reports the failure.
     const lease = await pending?.catch(() => undefined);
-    // etcd renews leases even for a user who may not delete their keys. Only expiry removes these keys.
+    // Before 3.5.28 and 3.6.9, etcd renews leases even for a user who may not delete their keys. Only expiry removes these keys.
     const isUnwanted = entries.length === 0 && this.#undeleted.size > 0;
     if (lease === undefined || isUnwanted) {
       await this.#reader.probe(signal);

@@ -201,7 +201,8 @@ function requestOf(
   return {
     method: 'POST',
     path: `/v3/${method}`,
-    headers: { ...headers, ...access },
+    // Without `Accept`, the gateway of etcd before 3.7.6 can take the name in its own certificate for the caller.
+    headers: { Accept: 'application/json', ...headers, ...access },
     body,
     isForAny: openingMethods.has(method),
   };

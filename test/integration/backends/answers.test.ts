@@ -45,6 +45,17 @@ const emptyEtcd: Handler = ({ url }, response) => {
 };
 
 describe.concurrent('a registry on etcd', () => {
+  it('asks for JSON, so that the gateway does not act under its own name', async () => {
+    const accepted = new Set<unknown>();
+    await using etcd = await mock((request, response, body) => {
+      accepted.add(request.headers.accept);
+      return emptyEtcd(request, response, body);
+    });
+    await using registry = await connectEtcd({ ...options, url: etcd.url });
+    await registry.register('web', { port: 80 });
+    expect([...accepted]).toEqual(['application/json']);
+  });
+
   const invalid = 'etcdserver: invalid auth token';
   it.each([
     ['in a stream of 3.6', 401, { error: { code: 16, message: invalid } }],
