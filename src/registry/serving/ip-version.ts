@@ -43,18 +43,19 @@ export function failsIpVersionCheck(instance: ServiceInstance | undefined): bool
 
 function acceptsVersionOf(ip: string, { address, port }: AddressInfo): boolean {
   if (address !== '::') return net.isIP(unmapIp(address)) === net.isIP(ip);
-  return net.isIPv6(ip) || !isFreeForIpv4(port);
+  // Another server may hold the port at one address, which blocks the wildcard. Behind NAT, only the wildcard is local.
+  return net.isIPv6(ip) || ![ip, '0.0.0.0'].some((host) => isFreeForIpv4(host, port));
 }
 
 /**
  * Node.js does not tell whether a server has `ipv6Only`, and a connection would reach the application. But Linux binds
  * the port of a server on `::` for IPv4 only if the server has that option. Other systems do so in any case.
  */
-function isFreeForIpv4(port: number): boolean {
+function isFreeForIpv4(host: string, port: number): boolean {
   if (process.platform !== 'linux' || isSimulated()) return false;
   try {
     // A named import would fail on Deno and Bun, which lack this class.
-    new net.BoundSocket({ host: '0.0.0.0', port }).close();
+    new net.BoundSocket({ host, port }).close();
     return true;
   } catch {
     return false;

@@ -103,6 +103,19 @@ describe.skipIf(!hasIpv6).each([
   });
 });
 
+it.skipIf(!hasIpv6 || process.platform !== 'linux')(
+  'a server with ipv6Only is not offered although its port is taken at another IPv4 address',
+  async () => {
+    await using one = await memberAt('127.0.0.1');
+    const server = createServer().listen({ ...ipv6Only, port: 0 });
+    await once(server, 'listening');
+    await using other = net.createServer().listen(portOf(server), '127.0.0.2');
+    await once(other, 'listening');
+    await one.registry.serve('web', server, quick);
+    await expectNotOffered(one.registry);
+  },
+);
+
 describe.skipIf(!hasIpv6)('a server on 0.0.0.0 whose node has an IPv6 address', () => {
   it('is not offered if it is a gRPC server', async () => {
     await using one = await memberAt('[::1]');
