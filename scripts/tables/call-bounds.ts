@@ -20,6 +20,7 @@ export const callSections: Sections = {
         'registry/options/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
         'registry/partitions/claims/claim.ts': ['{countMax} partitions of a service'],
         'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],
+        'registry/partitions/calls/tickets.ts': ['{ticketLengthMax} characters in a ticket'],
         'model/services/service.ts': [
           '{serviceNameLengthMax} characters in the name of a service',
           '{serviceAddressBytesMax} in the address of a service',
@@ -60,9 +61,21 @@ export const callSections: Sections = {
         'registry/own-services/call-queue.ts': [
           '{registrationCallsMax} pending calls on one registration',
         ],
+        'registry/partitions/calls/sender.ts': [
+          '{quorumCallsMax} writes and reads of a partitioned service that wait for a quorum',
+        ],
+        'registry/partitions/calls/answers.ts': ['{storingMax} writes that one holder is storing'],
         'clients/routing/upstream.ts': ['{waitingMax} client requests that wait for an instance'],
         'ports/rpc/limits.ts': ['{requestsWaitingMax} pending requests of an RPC client'],
         'workers/channel/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
+      },
+    },
+    {
+      seen: 'The holder is asked only if the others are no quorum, and catches up later',
+      bounds: {
+        'registry/partitions/calls/quorum-call.ts': [
+          '{openRequestsMax} open requests of writes and reads to one holder',
+        ],
       },
     },
     {

@@ -3,7 +3,8 @@
  * `kill -9` leaves nothing behind. The lock also holds between containers that share a volume.
  */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import type { SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -17,10 +18,14 @@ export const lockWaitMsMax = 2_000;
 const againMs = 100;
 
 /** Takes an exclusive lock, which lasts until `descriptor` is closed. Never rejects. */
-export async function lockFile(descriptor: number, waitMs = lockWaitMsMax): Promise<LockOutcome> {
+export async function lockFile(
+  descriptor: number,
+  waitMs = lockWaitMsMax,
+  attempt: (descriptor: number) => LockOutcome | Promise<LockOutcome> = tryLock,
+): Promise<LockOutcome> {
   const givenUpAt = performance.now() + waitMs;
   for (;;) {
-    const outcome = await tryLock(descriptor).catch(() => 'unavailable' as const);
+    const outcome = await Promise.try(attempt, descriptor).catch(() => 'unavailable' as const);
     if (outcome !== 'taken' || performance.now() >= givenUpAt) return outcome;
     await pause(againMs);
   }
@@ -31,14 +36,28 @@ export async function lockFile(descriptor: number, waitMs = lockWaitMsMax): Prom
  * BusyBox. A lock belongs to the open file and not to a process, so it outlives that program.
  */
 async function tryLock(descriptor: number): Promise<LockOutcome> {
-  const child = spawn('flock', ['-n', '3'], {
-    stdio: ['ignore', 'ignore', 'pipe', descriptor],
-    env: { PATH: ['/usr/bin', '/bin', process.env['PATH']].filter(Boolean).join(':') },
-  });
+  const child = spawn('flock', ['-n', '3'], spawnOptionsOf(descriptor));
   const [[code], complaint] = await Promise.all([
     once(child, 'close') as Promise<readonly unknown[]>,
     child.stderr ? text(child.stderr) : '',
   ]);
+  return outcomeOf(code, complaint);
+}
+
+/** Blocks for a few milliseconds. It is for code that the simulator runs, whose time would not wait for a child process. */
+export function tryLockSync(descriptor: number): LockOutcome {
+  const { status, stderr } = spawnSync('flock', ['-n', '3'], spawnOptionsOf(descriptor));
+  return outcomeOf(status, String(stderr));
+}
+
+function spawnOptionsOf(descriptor: number): SpawnOptions {
+  return {
+    stdio: ['ignore', 'ignore', 'pipe', descriptor],
+    env: { PATH: ['/usr/bin', '/bin', process.env['PATH']].filter(Boolean).join(':') },
+  };
+}
+
+function outcomeOf(code: unknown, complaint: string): LockOutcome {
   if (code === 0) return 'locked';
   // BusyBox exits with 1 after any error, but is silent only if the lock is taken.
   return code === 1 && complaint === '' ? 'taken' : 'unavailable';

@@ -1,129 +1,150 @@
 /** Answers the tickets of other instances with receipts, and keeps that in order with `acquire`, `sync` and `release`. */
 
-import { randomUUID } from 'node:crypto';
-
 import { FolkmootError } from '../../../model/error.ts';
 import { nameKey } from '../../../model/services/service.ts';
 import { abortable } from '../../../node/abort.ts';
-import { optionError } from '../../../options/option-error.ts';
 import type { ServiceInstance } from '../../api.ts';
-import type { AskHolder, Partitions } from '../api.ts';
+import type { Answer, PartitionOrigin, Partitions } from '../api.ts';
+import { identify } from '../claims/peers.ts';
 import type { OwnContext } from '../local/own-context.ts';
 import type { OwnDisk } from '../local/own-disk.ts';
+import { withAskEach } from './ask-each.ts';
+import { encode, parseTicket } from './tickets.ts';
+import type { GroupVersion, Ticket } from './tickets.ts';
 
-export interface Ticket {
-  /** `catch-up` repeats a write only to ask for a `sync`. `move` comes from `acquire` or `sync`. */
-  readonly kind: 'write' | 'read' | 'catch-up' | 'move';
-  /** The same for all attempts of one call, and for no other call. */
-  readonly id: string;
-  readonly service: string;
-  readonly partition: number;
-  /** The node that may answer. If another one has got its address, one copy must not count twice. */
-  readonly to: string;
-  readonly asked: readonly string[];
-}
-
-/** `epoch` rises with each group of the partition in `cluster`. It is 0 unless the receipt is for a write. */
-export type Receipt = Readonly<{ quorum: number; cluster?: string | undefined; epoch: number }>;
-
-const pack = (fields: Ticket | (Receipt & Pick<Ticket, 'id' | 'to'>)): string =>
-  Buffer.from(JSON.stringify(fields)).toString('base64url');
-
-function unpack<T extends object>(name: string, text: unknown, key: keyof T): T {
-  try {
-    const json = typeof text === 'string' ? String(Buffer.from(text, 'base64url')) : '';
-    const fields = JSON.parse(json) as T;
-    if (key in fields) return fields;
-  } catch {}
-  throw optionError(name, text, `Pass the ${name} on as it is.`);
-}
-
-/** Rejects unless the holder has run `answer` to its end. */
-export async function askWith<T>(
-  ask: AskHolder<T>,
-  holder: ServiceInstance,
-  ticket: Ticket,
-  signal: AbortSignal,
-) {
-  const { receipt, value } = await ask(holder, { ticket: pack(ticket), signal });
-  const { id, to, ...fields } = unpack<Receipt & Ticket>('receipt', receipt, 'quorum');
-  if (id === ticket.id && to === ticket.to) return { ...fields, value: value as T };
-  throw optionError('receipt', receipt, 'It is the answer to another ticket.');
-}
-
-type Context = Partial<Record<'from' | 'to', readonly ServiceInstance[]>> & { signal: AbortSignal };
-type Call = (partition: number, context: Context) => unknown;
+/** While a disk hangs, its writes pile up here, although their senders have given up. */
+export const storingMax = 16_384;
 
 export class Answers {
-  readonly #options: OwnContext & { readonly disk: OwnDisk };
-  readonly #running = new Map<number, Set<Promise<unknown>>>();
-  /** By partition, how often `acquire` or `release` has begun. */
-  readonly #replaced = new Map<number, number>();
+  readonly #options: OwnContext;
+  readonly #disk: OwnDisk;
+  /** By partition, the running answers that store data. */
+  readonly #storing = new Map<number, Set<Promise<unknown>>>();
+  #storingCount = 0;
+  /** By partition, how often `acquire` or `release` has begun to replace the copy. */
+  readonly #replacements = new Map<number, number>();
   /** The partitions that have had a write since an instance has last gone. */
   readonly #written = new Set<number>();
-  #listed = new Set<string>();
-  #node: string | undefined;
+  #listedProcesses = new Set<string>();
+  /** The key of this instance, as of the latest review. */
+  #ownKey: string | undefined;
 
   constructor(options: OwnContext, disk: OwnDisk) {
-    this.#options = { ...options, disk };
+    this.#options = options;
+    this.#disk = disk;
   }
 
   /** Returns the partitions to sync. A server that dies during a write may have reached only some holders. */
-  review(node: string): readonly number[] {
+  review(ownKey: string): readonly number[] {
     const listed = new Set(this.#options.view.holders.peers.values().map(({ process }) => process));
-    const due = this.#listed.isSubsetOf(listed) ? [] : [...this.#written];
-    [this.#node, this.#listed] = [node, listed];
-    return due.filter((partition) => this.#written.delete(partition));
+    const hasOneGone = !this.#listedProcesses.isSubsetOf(listed);
+    this.#ownKey = ownKey;
+    this.#listedProcesses = listed;
+    if (!hasOneGone) return [];
+    const due = [...this.#written];
+    this.#written.clear();
+    return due;
   }
 
-  async answer<T>(partitions: Partitions, ticket: unknown, work: (partition: number) => T) {
-    const { disk, noteFile } = this.#options;
-    const { kind, id, service, partition, to, asked } = unpack<Ticket>('ticket', ticket, 'asked');
-    const notHere = (): Error =>
-      new FolkmootError('ERR_STATE', `Partition ${partition} is not here.`, { state: 'not-held' });
-    const isMeant = to === this.#node && nameKey(service) === nameKey(partitions.service);
-    if (!partitions.holds(partition) || !isMeant) throw notHere();
-    const holders = partitions.holdersOfPartition(partition);
-    const isForAll = holders.every(({ node }) => asked.includes(node));
-    if (kind === 'catch-up' || (kind === 'write' && !isForAll)) partitions.requestSync(partition);
-    if (kind === 'catch-up') return { receipt: pack({ id, to, quorum: 1, epoch: 0 }) };
+  async answer<T>(
+    partitions: Partitions,
+    text: unknown,
+    work: (partition: number) => T,
+  ): Promise<Answer<Awaited<T>>> {
+    const ticket = parseTicket(text);
+    const { kind, id, partition, asked } = ticket;
+    const isAddressee =
+      ticket.to === this.#ownKey && nameKey(ticket.service) === nameKey(partitions.service);
+    if (!isAddressee || !partitions.holds(partition)) throw this.#notHeldError(partition);
+    if (needsSync(ticket, partitions.holdersOfPartition(partition)))
+      partitions.requestSync(partition);
     if (kind === 'write') this.#written.add(partition);
-    // A read needs the quorum from before it, and a write that from after it.
-    const before = partitions.quorumOf(partition, asked);
-    const running = this.#running.getOrInsertComputed(partition, () => new Set());
-    const result = Promise.resolve(noteFile?.lent).then(() => work(partition));
-    // Nothing waits for a read. It fails if its copy has been replaced.
-    const replaced = this.#replaced.get(partition);
-    if (kind !== 'read') running.add(result);
-    const value = await result.finally(() => running.delete(result));
-    if (this.#replaced.get(partition) !== replaced) throw notHere();
-    // Without groups, a holder that is cut off takes itself for the only one.
-    const fewest = disk.followsGroups ? 1 : Math.min(2, this.#options.view.assignment.copies);
-    const quorum = Math.max(fewest, before, partitions.quorumOf(partition, asked));
-    const row = kind === 'write' ? disk.groups?.store.rowOf(partition) : undefined;
-    const epoch = row ? row.era * 2 ** 32 + row.epoch : 0;
-    return { receipt: pack({ id, to, quorum, cluster: disk.writer.saved?.cluster, epoch }), value };
+
+    // A read needs the quorum from before its work, and a write that from after it.
+    const quorumBefore = partitions.quorumOf(partition, asked);
+    const replacements = this.#replacements.get(partition);
+    const value = await (kind === 'read' ? work(partition) : this.#store(partition, work));
+    // Nothing waits for a read, or one that hangs would stop all repairs. So its copy may have been replaced under it.
+    if (this.#replacements.get(partition) !== replacements) throw this.#notHeldError(partition);
+    const quorumAfter = partitions.quorumOf(partition, asked);
+    const quorum = kind === 'catch-up' ? 1 : Math.max(quorumBefore, quorumAfter);
+    return { receipt: encode({ id, quorum, group: this.#groupOf(partition) }), value };
   }
 
-  /** Calls the program when the running answers have ended. So a `sync` has their writes, and no copy is replaced under them. */
-  async call(name: 'acquire' | 'sync' | 'release', partition: number, context: Context) {
-    const { from, to = [], signal } = context;
-    const running = this.#running.get(partition);
-    if (running?.size) await abortable(Promise.allSettled(running), signal);
-    if (name !== 'sync') this.#replaced.set(partition, (this.#replaced.get(partition) ?? 0) + 1);
-    const results: Promise<unknown>[] = [];
-    const askEach = (ask: AskHolder<unknown>): unknown => {
-      const askOne = async (holder: ServiceInstance): Promise<unknown> => {
-        const [kind, { service }] = [from ? 'read' : 'move', this.#options] as const;
-        const [id, node] = [randomUUID(), holder.node];
-        const ticket = { kind, id, service, partition, to: node, asked: [node] };
-        return (await askWith(ask, holder, ticket, signal)).value;
-      };
-      results.push(from ? Array.fromAsync(from, askOne) : Promise.all(to.map(askOne)));
-      return results.at(-1);
-    };
-    const given = name === 'release' ? context : { ...context, askEach };
-    await (this.#options.calls as Record<typeof name, Call>)[name](partition, given);
-    await Promise.all(results);
+  async acquire(
+    partition: number,
+    context: { from: readonly ServiceInstance[]; origin: PartitionOrigin; signal: AbortSignal },
+  ): Promise<void> {
+    const { from: holders, signal } = context;
+    await this.#beginReplacing(partition, signal);
+    await withAskEach(this.#options, { call: 'acquire', partition, holders, signal }, (askEach) =>
+      this.#options.calls.acquire(partition, { ...context, askEach }),
+    );
   }
+
+  /** Waits for the running writes, so that the program sends them too. */
+  async sync(
+    partition: number,
+    context: { to: readonly ServiceInstance[]; signal: AbortSignal },
+  ): Promise<void> {
+    const { calls } = this.#options;
+    const { to: holders, signal } = context;
+    await this.#untilStored(partition, signal);
+    await withAskEach(
+      this.#options,
+      { call: 'sync', partition, holders, signal },
+      (askEach) => calls.sync && calls.sync(partition, { ...context, askEach }),
+    );
+  }
+
+  async release(partition: number, signal: AbortSignal): Promise<void> {
+    await this.#beginReplacing(partition, signal);
+    await this.#options.calls.release(partition, { signal });
+  }
+
+  async #store<T>(partition: number, work: (partition: number) => T): Promise<Awaited<T>> {
+    const { service, noteFile } = this.#options;
+    if (this.#storingCount >= storingMax) {
+      const message = `This holder is storing ${storingMax} writes of ${service} already.`;
+      throw new FolkmootError('ERR_OVERLOAD', message, { limit: 'storingMax' });
+    }
+    const storing = this.#storing.getOrInsertComputed(partition, () => new Set());
+    const stored = Promise.resolve(noteFile?.reserved).then(() => work(partition));
+    storing.add(stored);
+    this.#storingCount += 1;
+    try {
+      return await stored;
+    } finally {
+      storing.delete(stored);
+      this.#storingCount -= 1;
+    }
+  }
+
+  async #untilStored(partition: number, signal: AbortSignal): Promise<void> {
+    const storing = this.#storing.get(partition);
+    if (storing?.size) await abortable(Promise.allSettled(storing), signal);
+  }
+
+  async #beginReplacing(partition: number, signal: AbortSignal): Promise<void> {
+    await this.#untilStored(partition, signal);
+    this.#replacements.set(partition, (this.#replacements.get(partition) ?? 0) + 1);
+  }
+
+  #groupOf(partition: number): GroupVersion | undefined {
+    const cluster = this.#disk.writer.saved?.cluster;
+    const row = this.#disk.groups?.store.rowOf(partition);
+    if (cluster === undefined || row === undefined) return undefined;
+    return { cluster, era: row.era, epoch: row.epoch };
+  }
+
+  #notHeldError(partition: number): Error {
+    const message = `This instance is not the holder of partition ${partition} of ${this.#options.service} that the sender means.`;
+    return new FolkmootError('ERR_STATE', message, { state: 'not-held' });
+  }
+}
+
+/** Whether a holder lacks a write: the sender says so, or does not know all holders. */
+function needsSync({ kind, asked }: Ticket, holders: readonly ServiceInstance[]): boolean {
+  if (kind !== 'write') return kind === 'catch-up';
+  return holders.some((holder) => !asked.includes(identify(holder).node));
 }

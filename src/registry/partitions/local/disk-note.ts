@@ -8,6 +8,8 @@ import type { Row } from '../agreement/agreement.ts';
 const version = 2;
 
 export interface Note {
+  /** Only a note from `openNote` names its service. */
+  readonly service?: string | undefined;
   readonly count: number;
   /** Whether the disk has had data, or has met one that has. */
   readonly isUsed: boolean;
@@ -43,7 +45,17 @@ export function encodeNote(note: Note): string {
   // Most rows are as they were at the save before, and so is their text.
   const entries = Array.from(alike, ([row, partitions]) => `[${row},${partitions.join()}]`).join();
   const named = [...nodes].filter(([one]) => entries.includes(`"${one}@`));
-  const head = { version, count, isUsed, disk, cluster, left, former, nodes: named };
+  const head = {
+    version,
+    service: note.service,
+    count,
+    isUsed,
+    disk,
+    cluster,
+    left,
+    former,
+    nodes: named,
+  };
   return `${JSON.stringify(head).slice(0, -1)},"rows":[${entries}]}`;
 }
 
@@ -106,7 +118,9 @@ function fromVersion2(written: Unchecked): Note | undefined {
   // Rows mean nothing without the ids of their cluster and their disk.
   const hasIds = (cluster ?? left) === undefined ? rows.size === 0 : disk !== undefined;
   if (!hasIds || rows.size < listed.length) return undefined;
-  return { count, isUsed, disk, cluster, left, former, rows, nodes: new Map(nodes) };
+  const service = written?.['service'];
+  if (!isOptional(service, isText)) return undefined;
+  return { service, count, isUsed, disk, cluster, left, former, rows, nodes: new Map(nodes) };
 }
 
 function isRow(row: Unchecked): boolean {

@@ -201,7 +201,7 @@ export class LocalPartitions {
     this.#policy = policy;
     this.disk.update(self);
     // A final `sync` sends every write, and a second one would wait behind all others.
-    for (const one of this.answers.review(self.node))
+    for (const one of this.answers.review(self.key))
       if (this.stateOf(one) !== 'handing-over') this.requestSync(one);
     for (let partition = 0; partition < this.#options.count; partition += 1) {
       if (this.#locals.has(partition) || policy.isOwner(partition)) this.#review(partition);
@@ -251,7 +251,7 @@ export class LocalPartitions {
       receivers: receivers.map(({ process }) => process),
     });
     if (receivers.length === 0 || this.#options.calls.sync === false) return undefined;
-    const synced = this.answers.call('sync', partition, { to: instancesOf(receivers), signal });
+    const synced = this.answers.sync(partition, { to: instancesOf(receivers), signal });
     // An `acquire` that was aborted may have made no file.
     return this.#localOf(partition).copy === undefined ? existing(synced) : synced;
   }
@@ -269,7 +269,7 @@ export class LocalPartitions {
       this.#send(partition, { type: 'loading' });
     }
     const context = { from: instancesOf(sources), origin, signal };
-    const acquire = (): unknown => this.answers.call('acquire', partition, context);
+    const acquire = (): unknown => this.answers.acquire(partition, context);
     const { groups } = this.disk;
     if (groups === undefined) return acquire();
     // So one save and one claim cover many copies.
@@ -283,7 +283,7 @@ export class LocalPartitions {
       return this.#jobs.want(partition, undefined);
     }
     this.#send(partition, { type: 'started' });
-    return this.answers.call('release', partition, { signal });
+    return this.answers.release(partition, signal);
   }
 
   #succeeded(partition: number, job: Job): void {

@@ -73,7 +73,7 @@ export class NoteWriter {
     });
     try {
       const note = options.noteNow();
-      const text = encodeNote(note);
+      const text = encodeNote({ ...note, service: options.noteFile && service });
       const isNew = text !== this.#text;
       // `distrust` may be called during the save.
       this.#text = text;

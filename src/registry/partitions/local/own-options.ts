@@ -1,6 +1,7 @@
 /** Validates the options of `own`. */
 
 import { FolkmootError } from '../../../model/error.ts';
+import { nameKey } from '../../../model/services/service.ts';
 import { fieldsOf } from '../../../options/known-options.ts';
 import { optionError } from '../../../options/option-error.ts';
 import {
@@ -15,12 +16,13 @@ import {
   wholeNumber,
 } from '../../../options/option-table.ts';
 import type { OptionTable } from '../../../options/option-table.ts';
+import { isObject } from '../../../utils/is-object.ts';
 import { timerMsMax } from '../../../utils/timer.ts';
 import type { OwnOptions } from '../api.ts';
 import { countMax } from '../claims/claim.ts';
 import { parseNote } from './disk-note.ts';
 import type { Note } from './disk-note.ts';
-import type { NoteFile } from './note-file.ts';
+import type { FolderNote } from './note-file.ts';
 
 export interface OwnSettings {
   readonly id: string | undefined;
@@ -30,7 +32,7 @@ export interface OwnSettings {
   /** `undefined` if the program has no disk. */
   readonly stored: readonly number[] | undefined;
   readonly note: Note | undefined;
-  readonly noteFile: NoteFile | undefined;
+  readonly noteFile: FolderNote | undefined;
   readonly startEmpty: NonNullable<OwnOptions['startEmpty']>;
 }
 
@@ -40,7 +42,7 @@ const parseIndex = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
 const syncRemedy =
   'Give a function that sends other holders the writes that they lack, or false if a move may lose writes, as in a cache.';
 
-const isNoteFile = (file: unknown): boolean => 'save' in Object(file);
+const isOpenNote = (file: unknown): boolean => isObject(file) && file['isClosed'] === false;
 
 const ownOptions = {
   acquire: { parse: callable() },
@@ -51,20 +53,31 @@ const ownOptions = {
   stored: { parse: optional(parseStored) },
   note: { parse: optional(parseNote) },
   saveNote: { parse: optional(callable()) },
-  noteFile: { parse: optional(checked<NoteFile>(isNoteFile, 'Give await openNote(folder).')) },
+  noteFile: {
+    parse: optional(
+      checked<FolderNote>(
+        isOpenNote,
+        'Give await openNote(folder), and open it anew for each start.',
+      ),
+    ),
+  },
   storedCount: { parse: optional(parseCount) },
   startEmpty: { parse: optional(oneOf(['always', 'if-new', 'never'])) },
   stuckAfterMs: { parse: orDefault(60_000, wholeNumber({ min: 1, max: timerMsMax })) },
   restartMs: { parse: orDefault(0, wholeNumber({ min: 0, max: timerMsMax })) },
 } satisfies OptionTable<OwnOptions>;
 
-export function parseOwnOptions(options: OwnOptions, count: number): OwnSettings {
+export function parseOwnOptions(options: OwnOptions, service: string, count: number): OwnSettings {
   const known = Object.keys(ownOptions);
   const given = fieldsOf('options', options, { known, example: '{ acquire, sync, release }' });
   const { sync, storedCount, ...settings } = readOptions(ownOptions, given);
   const { id, concurrency, stuckAfterMs, restartMs, stored, noteFile } = settings;
   const note = noteFile ? optional(parseNote)('note', noteFile.text) : settings.note;
   assertDisk(options, sync !== false);
+  if (noteFile && note?.service !== undefined && nameKey(note.service) !== nameKey(service)) {
+    const remedy = `It has the note of ${note.service}. Give ${service} a folder of its own.`;
+    throw optionError('noteFile', noteFile.folder, remedy);
+  }
   assertCount(count, note?.count ?? storedCount ?? count, stored);
   const startEmpty = settings.startEmpty ?? startEmptyOf(stored, note, storedCount);
   return { id, concurrency, stuckAfterMs, restartMs, stored, note, noteFile, startEmpty };
@@ -82,13 +95,19 @@ function assertDisk(options: OwnOptions, hasSync: boolean): void {
     const remedy = 'Give the numbers of the partitions on the disk, or false for data in memory.';
     throw optionError('stored', stored, remedy);
   }
-  if (stored === undefined || stored === false) return;
+  if (stored === undefined || stored === false) {
+    const remedy = 'It is for data on a disk. Give stored too, or leave it out.';
+    if (options.noteFile) throw optionError('noteFile', options.noteFile, remedy);
+    if (options.restartMs) throw optionError('restartMs', options.restartMs, remedy);
+    return;
+  }
   if (!hasSync) {
     throw optionError('sync', false, 'With stored, give a function that sends the stored data.');
   }
-  if (options.noteFile && options.saveNote)
-    throw optionError('saveNote', options.saveNote, 'With noteFile, leave it out.');
-  if (options.noteFile) return;
+  if (options.noteFile) {
+    if (options.saveNote === undefined && options.note === undefined) return;
+    throw optionError('noteFile', options.noteFile, 'Give either it, or note and saveNote.');
+  }
   if (options.saveNote === undefined) {
     const remedy =
       'With stored, give noteFile, or a function that writes a short text to the same disk. Let stored list empty partitions too, or they wait after a restart of all servers.';

@@ -1,10 +1,15 @@
 /** `openNote` keeps the note: when the disk is full, and when it loses power. */
+// @module-tag io
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 
-import { openNote } from '../../../../../src/registry/partitions/local/note-file.ts';
-import type { NoteFs } from '../../../../../src/registry/partitions/local/note-file.ts';
+import * as notes from '../../../../../src/registry/partitions/local/note-file.ts';
+import type { FolderNote, NoteFs } from '../../../../../src/registry/partitions/local/note-file.ts';
 import { folder, SimulatedDisk } from '../../../../support/example-logs/simulated-disk.ts';
+import { folderUntil } from '../../../../support/machine/temporary-folder.ts';
+
+const openNote = async (path: string, fs?: NoteFs) =>
+  (await notes.openNote(path, fs)) as FolderNote;
 
 it('starts with no note that a power cut could take back', async () => {
   const disk = new SimulatedDisk(() => {});
@@ -32,7 +37,7 @@ it('saves a growing note again and again, and no record takes its space meanwhil
     const saved = file.save('x'.repeat(bytes));
     const appends = [0, 2, 4, 6].map(async (ms) => {
       await new Promise((resolve) => setTimeout(resolve, ms));
-      await file.lent;
+      await file.reserved;
       await log.appendFile(Buffer.alloc(20_000));
     });
     const results = await Promise.allSettled([saved, ...appends]);
@@ -46,3 +51,19 @@ it('keeps a reserve of twice a large note', async () => {
   await (await openNote(folder, disk.mount() as NoteFs)).save('x'.repeat(100_000));
   expect(disk.bytes).toBeGreaterThanOrEqual(300_000);
 });
+
+it.runIf(process.platform === 'linux')(
+  'locks its folder until it is closed, and then saves no more',
+  async () => {
+    const path = folderUntil(onTestFinished);
+    const first = await openNote(path);
+    await expect(openNote(`${path}/.`)).rejects.toThrow('Another process or service uses it');
+    const saved = first.save('vote');
+    await first.close();
+    expect(first.text).toBe('vote');
+    await expect(first.save('late')).rejects.toThrow('closed');
+    const second = await openNote(path);
+    expect(second.text).toBe('vote');
+    await Promise.all([saved, second.close()]);
+  },
+);
