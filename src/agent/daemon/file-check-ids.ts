@@ -6,10 +6,15 @@
 import type { ServiceInput } from '../../registry/api.ts';
 import { CheckIds } from '../../registry/options/check-ids.ts';
 import { checkNames } from '../../registry/options/check-options.ts';
+import type { DeclaredCheck } from '../../registry/own-services/displaced-checks.ts';
 import type { NamedService } from '../../registry/own-services/registration-types.ts';
 
 /** The ids that the agent has chosen for the checks of one service, because the files give none. */
 export type ChosenIds = readonly { readonly name: string; readonly id: string }[];
+
+type IdentifiedService = Omit<NamedService, 'checks'> & {
+  readonly checks: readonly DeclaredCheck[];
+};
 
 /** `ofClients` has the ids of the checks that clients own. Only an id that the files give is taken from them. */
 export function withCheckIds(
@@ -17,7 +22,7 @@ export function withCheckIds(
   before: ReadonlyMap<string, ChosenIds>,
   ofClients: readonly string[],
 ): {
-  readonly inputs: readonly NamedService[];
+  readonly inputs: readonly IdentifiedService[];
   readonly chosenIds: ReadonlyMap<string, ChosenIds>;
 } {
   const all = [...declared.values()].flatMap(({ checks = [] }) => checks);

@@ -3,6 +3,7 @@
 import type { PendingResult } from '../../model/checks/pending-result.ts';
 import { nodeRecordService } from '../../model/services/service.ts';
 import type { CheckInput } from '../../registry/options/check-input.ts';
+import { suspended } from '../../registry/options/suspended-check.ts';
 import type { SavedService, SavedStatus } from '../../registry/own-services/saved-service.ts';
 import type { ChosenIds } from './file-check-ids.ts';
 
@@ -78,7 +79,7 @@ export interface RestoreRules {
 export interface Restorable {
   readonly services: readonly SavedService[];
   readonly chosenIds: ReadonlyMap<string, ChosenIds>;
-  /** The names of the script checks that are left out. */
+  /** The names of the script checks that are suspended. */
   readonly scripts: readonly string[];
 }
 
@@ -88,10 +89,36 @@ export function restorable(stored: readonly StoredService[], rules: RestoreRules
   const services = stored.map(({ chosenIds: chosen, statuses = [], ...saved }) => {
     const { id, checks = [] } = saved.input;
     if (chosen !== undefined) chosenIds.set(id, chosen);
-    const refused = checks.filter((check): boolean => !rules.scriptChecks && 'script' in check);
-    scripts.push(...refused.map(({ name = 'script' }) => name));
-    const input = { ...saved.input, checks: checks.filter((check) => !refused.includes(check)) };
-    return Object.assign(saved, { input, statuses: rules.hasRebooted ? [] : statuses });
+    const barred = checks.filter((check): boolean => !rules.scriptChecks && 'script' in check);
+    scripts.push(...barred.map(({ name = 'script' }) => name));
+    const service = { ...saved, statuses: rules.hasRebooted ? [] : statuses };
+    return withSuspended(service, barred, 'enable_script_checks is not set');
   });
   return { services, chosenIds, scripts };
+}
+
+/** Suspends some checks of a stored service. Their stored results no longer count. */
+export function withSuspended(
+  service: SavedService,
+  some: readonly CheckInput[],
+  reason: string,
+): SavedService {
+  if (some.length === 0) return service;
+  const { input, reports, statuses = [] } = service;
+  const checks = (input.checks ?? []).map((check) =>
+    some.includes(check) ? suspended(check, reason) : check,
+  );
+  const stillCounts = ({ check }: SavedStatus): boolean => !some.some(({ name }) => name === check);
+  return {
+    ...service,
+    input: { ...input, checks },
+    reports: reports.filter(stillCounts),
+    statuses: statuses.filter(stillCounts),
+  };
+}
+
+/** The last resort if there is no room even for suspended checks. The maintenance stands in for them. */
+export function withoutAddedChecks(service: SavedService, reason: string): SavedService {
+  const { maintenance = `The checks that clients added are lost. ${reason}` } = service;
+  return { ...service, added: [], maintenance };
 }

@@ -31,6 +31,7 @@ import type { CheckInput, CheckOptions } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
 import { assertWithin, parseString, parseText } from './service-values.ts';
+import { isSuspended, runnable } from './suspended-check.ts';
 
 /** A health check that the user supplies as a function. It runs on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
@@ -105,14 +106,16 @@ export function resolveChecks(
 ): ResolvedChecks {
   if (!Array.isArray(input))
     throw optionError('checks', redactValue(input), 'Give a list of checks.');
-  assertWithin(registryLimits, 'checksMax', input.length, 'Give fewer checks.');
+  // A check may be suspended because the limit has been lowered.
+  const count = input.length - input.filter(isSuspended).length;
+  assertWithin(registryLimits, 'checksMax', count, 'Give fewer checks.');
   const specs = new Map<string, CheckSpec>();
   const functions = new Map<string, CheckFunction>();
   for (const [index, check] of input.entries()) {
     const option = `checks[${index}]`;
-    const kind = kindOf(option, check);
     // The cast is safe, because each field is validated where it is read.
-    const given = check as CheckInput;
+    const given = runnable(check as CheckInput);
+    const kind = kindOf(option, given);
     const probe = probeOf(kind, option, given, own);
     if (isFrom(probe, 'report')) refuseSchedule(option, given, probe);
     const table = kind === 'function' ? functionOptions : commonOptions;

@@ -1,5 +1,6 @@
 /** The desired state of a service of this node, its parts, and the settings that all registrations share. */
 
+import type { CheckStart } from '../../checks/check-spec.ts';
 import type { ServiceMode } from '../../model/services/service.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { OptionNaming } from '../../options/option-name.ts';
@@ -38,6 +39,23 @@ export interface DesiredService {
   readonly added: readonly string[];
   readonly mode: OwnMode;
   readonly attachment?: Attachment | undefined;
+}
+
+/** What an id is to be. */
+export interface WantedService {
+  readonly input: ServiceInput & { readonly id: string };
+  readonly source: Source;
+  readonly added: readonly string[];
+  /** A mode to switch to. Without it, a running service keeps the one that an operator may have set. */
+  readonly mode?: ServiceMode | undefined;
+  /** The maintenance with which the service begins, if it does not run yet. */
+  readonly maintenance?: string | undefined;
+  /** The checks that start anew, even if their definition stays. */
+  readonly starts?: readonly CheckStart[];
+  /** Whether the mode and the statuses come from an earlier process. */
+  readonly isRestored?: boolean;
+  /** Smaller forms, of which the first that fits runs if the service is refused. It still counts as refused. */
+  readonly fallbacks?: readonly ((reason: string) => WantedService)[];
 }
 
 /** What the partitions of an instance add to its registration. */

@@ -169,7 +169,7 @@ describe.concurrent('an agent that restarts', () => {
     expect(await statuses()).toEqual(passing.slice(0, 2));
   });
 
-  it('drops scripts that are no longer allowed, and keeps a copy of what a limit refuses', async () => {
+  it('suspends scripts that are no longer allowed, and keeps a copy of what a limit refuses', async () => {
     await using app = await start((folder) => ({ data_dir: folder, enable_script_checks: true }));
     const Check = { Args: ['true'], Interval: '1h' };
     await app.put('service/register', { Name: 'scripted', Check });
@@ -177,10 +177,15 @@ describe.concurrent('an agent that restarts', () => {
     await app.configure({ enable_script_checks: false, registry_tags_max: 1 });
     await app.restart();
     expect(Object.keys(await app.get('services'))).toEqual(['scripted']);
-    expect(await app.get('checks')).toEqual({});
-    await app.agent.says(/a script check is not restored: enable_script_checks/);
+    expect(await app.get('checks')).toMatchObject({ 'service:scripted': { Status: 'critical' } });
+    await app.agent.says(/a script check is suspended: enable_script_checks/);
     await app.agent.says(/not restored id=tagged reason="The limit registry_tags_max is 1/);
     expect(await readdir(app.folder)).toEqual(['registrations', 'registrations.refused']);
+    await app.configure({ enable_script_checks: true });
+    await app.restart();
+    await expect
+      .poll(() => app.get('checks'))
+      .toMatchObject({ 'service:scripted': { Status: 'passing', Type: 'script' } });
   });
 
   it('lets a script register its service again, once, and lets a TTL run out meanwhile', async () => {

@@ -76,6 +76,11 @@ export async function startAgentAndReader(first: Declarations, limits = {}) {
       await cluster.run(8_000);
     },
     disk: () => disk,
+    editDisk: (edit: (text: string) => string) => void (disk = edit(disk)),
+    outputs: (id: string) =>
+      onAgent(async ({ registry }) =>
+        registry.outputs(registry.own.get(id)?.instance as ServiceInstance),
+      ),
     /** The id of each check, by the id of its service and its name. */
     checkIds: () =>
       new Map(

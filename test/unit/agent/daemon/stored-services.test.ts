@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { planServices } from '../../../../src/agent/daemon/plan-services.ts';
 import { restorable, storedService } from '../../../../src/agent/daemon/stored-services.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
+import { isSuspended } from '../../../../src/registry/options/suspended-check.ts';
 import type { SavedService } from '../../../../src/registry/own-services/saved-service.ts';
 
 const ttl = { name: 'alive', ttlMs: 1_000 };
@@ -28,7 +29,7 @@ const restored = {
   isRestored: true,
 };
 
-/** Returns the services that the next start registers, and the scripts that it leaves out. */
+/** Returns the services that the next start registers, and the scripts that it suspends. */
 function restart(one: SavedService, [before]: ServiceInput[], after: ServiceInput[], rules = {}) {
   const stored = storedService({ ...one, declaredMode: before && (before.mode ?? 'serving') });
   const { scripts, ...present } = restorable([stored], {
@@ -84,11 +85,11 @@ describe('after a restart', () => {
 
   it('a script runs only if it is declared, or scripts are allowed', () => {
     const scripted = { ...web, checks: [script] };
-    const one = { input: scripted, added: ['disk'], reports: [] };
-    expect(restart(one, [], [])).toMatchObject({
-      services: [{ input: { checks: [] } }],
-      scripts: ['disk'],
-    });
+    const passed = [{ check: 'disk', status: 'passing' }] as const;
+    const one = { input: scripted, added: ['disk'], reports: [], statuses: passed };
+    const { services, scripts } = restart(one, [], []);
+    expect([services[0]?.input.checks?.map(isSuspended), scripts]).toEqual([[true], ['disk']]);
+    expect(services[0]?.starts).toEqual([]);
     expect(restart(one, [], [], { scriptChecks: true }).services[0]?.input).toEqual(scripted);
     expect(restart({ ...one, added: [] }, [scripted], [scripted])).toMatchObject({
       services: [{ input: scripted }],
