@@ -38,13 +38,13 @@ export const consulDifferences = {
     'A service and its checks are stored as one record.',
   ],
   kinds: [
-    '`DockerContainerID`, `Shell`, `H2PING`, `UDP`, `OSService`, `SocketPath`, `Locality`',
+    '`DockerContainerID`, `H2PING`, `UDP`, `OSService`, `SocketPath`, `Locality`, `Ports`',
     'These fields are refused (400), and the error names the field.',
-    'You can use a script check or `Meta` instead.',
+    'You can use a script check or `Meta` instead, and one service for each port.',
   ],
   bodies: [
     'validation of requests',
-    'Folkmoot accepts unknown fields with zero values, `snake_case` for every key, and any number of `Meta` pairs. It refuses a check whose target is not a valid URL or address. Error messages are more detailed.',
+    'Folkmoot accepts unknown fields with zero values, `snake_case` for every key, and any number of `Meta` pairs. It refuses a check whose target is not a valid URL or address, and removes the brackets around an IPv6 `Address`. A check sends the values of a header in one line. Error messages are more detailed.',
     'Real clients send such fields. A check with an invalid target could never pass.',
   ],
   metadata: [

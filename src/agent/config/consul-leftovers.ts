@@ -2,8 +2,16 @@
 
 import { formatGoDuration } from '../../options/go-duration.ts';
 import { isObject } from '../../utils/is-object.ts';
-import { durationAt, fieldName, fieldsOf, givenKeys } from '../../ports/consul-http/body-fields.ts';
-import type { NamedCheck } from '../../registry/own-services/registration-types.ts';
+import {
+  durationAt,
+  fieldName,
+  fieldsOf,
+  givenKeys,
+  mapAt,
+  textAt,
+} from '../../ports/consul-http/body-fields.ts';
+import { isComputedHeader } from '../../ports/consul-http/check-body.ts';
+import type { NamedCheck, NamedService } from '../../registry/own-services/registration-types.ts';
 
 type Definition = Readonly<Record<string, unknown>>;
 
@@ -57,13 +65,17 @@ export function leftoversOfCheck(definition: Definition, check: NamedCheck): rea
   if (status !== undefined && status !== check.initialStatus) {
     notes.push(`status is ${JSON.stringify(status)}, but ${check.initialStatus} is used`);
   }
+  const computed =
+    'http' in check ? mapAt(fields, 'header').keys().find(isComputedHeader) : undefined;
+  if (computed !== undefined)
+    notes.push(`the header ${computed} is ignored, because it is computed`);
   return [...leftoversOfAny(definition), ...notes];
 }
 
-/** `checks` are the converted checks of the service. */
+/** The second argument is what `definition` was converted to. */
 export function leftoversOfService(
   definition: Definition,
-  checks: readonly NamedCheck[],
+  { id, checks }: NamedService,
 ): readonly string[] {
   const fields = fieldsOf(definition);
   const given = [fields.get('check'), fields.get('checks')]
@@ -76,7 +88,23 @@ export function leftoversOfService(
           leftoversOfCheck(given[index] ?? {}, check).map((text) => `${check.name}: ${text}`),
         )
       : ['several checks have the same id, and only the last of them counts'];
-  return [...leftoversOfAny(definition), ...ofChecks];
+  const foreign = given
+    .map((check) => textAt(fieldsOf(check), 'serviceid'))
+    .filter((serviceId) => serviceId !== '' && serviceId !== id)
+    .map(
+      (serviceId) =>
+        `service_id ${JSON.stringify(serviceId)} is ignored in a check inside a service`,
+    );
+  const hasEmpty = checksIn(definition).some((check) => Object.keys(check).length === 0);
+  const empty = hasEmpty ? ['an empty check is ignored, and checks nothing'] : [];
+  return [...leftoversOfAny(definition), ...ofChecks, ...foreign, ...empty];
+}
+
+/** The checks of a service, with the empty ones. */
+export function checksIn(service: Definition): readonly Definition[] {
+  return Object.entries(service)
+    .flatMap(([key, value]) => (/^checks?$/.test(fieldName(key)) ? value : []))
+    .filter(isObject);
 }
 
 function leftoversOfAny(definition: Definition): readonly string[] {

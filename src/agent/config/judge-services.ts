@@ -35,6 +35,12 @@ interface Judged {
   readonly resolved: ResolvedService;
 }
 
+/** The id of a check, if the configuration gives one, and the place that does so. */
+interface Placed {
+  readonly id: string | undefined;
+  readonly where: string;
+}
+
 /**
  * Validates the declarations, and attaches each top-level check to its service or to the node.
  *
@@ -53,9 +59,9 @@ export function judgeDeclarations(
     const text = `${given.length} services are too many for one node: ${max} at most. ${remedy}`;
     throw configError(origin('services'), text);
   }
-  const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
-  for (const { serviceId, check } of checks) checksById.get(serviceId)?.push(check);
-  const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
+  const topLevel = Map.groupBy(checks, ({ serviceId }) => serviceId);
+  const checksOf = (id: string): readonly NamedCheck[] =>
+    (topLevel.get(id) ?? []).map(({ check }) => check);
   const setting = settingOf(zone, limits);
   // Judge each check by itself first, because its service and the other checks may be in other files.
   for (const one of checks) {
@@ -65,12 +71,28 @@ export function judgeDeclarations(
     else
       judged(where, () => resolveService({ service: 'a', port: 1, checks: [one.check] }, setting));
   }
+  const placed: Placed[] = [];
+  // A top-level check cannot join a service or the node that has its id. Any other repeated id is only a conflict.
+  const place = (serviceId: string, inside: readonly Placed[]): void => {
+    const outside = (topLevel.get(serviceId) ?? []).map((one) => ({
+      id: one.check.id,
+      where: `${originOf(one)}: checks`,
+    }));
+    const error = sharedId([...inside, ...outside]);
+    if (error !== undefined && outside.length > 0) throw error;
+    placed.push(...inside, ...outside);
+  };
+  place('', []);
   const all: Judged[] = [];
   const services = given.map((own, index) => {
     const where = `${originOf(own)}: services: ${labelOf(own, index)}`;
     const resolve = (service: ServiceInput): ResolvedService =>
       judged(where, () => resolveService(service, setting));
     const alone = resolve(own);
+    place(
+      own.id ?? own.service,
+      (own.checks ?? []).map(({ id }) => ({ id, where })),
+    );
     const more = checksOf(own.id ?? own.service);
     const service = more.length === 0 ? own : { ...own, checks: [...(own.checks ?? []), ...more] };
     all.push({
@@ -90,7 +112,7 @@ export function judgeDeclarations(
   const where = origin('checks');
   const resolved = judged(where, () => resolveNodeRecord({ checks: nodeChecks }, setting));
   if (nodeChecks.length > 0) all.unshift({ where, checks: nodeChecks, resolved });
-  return { services, nodeChecks, conflict: conflictAmong(all, setting) };
+  return { services, nodeChecks, conflict: sharedId(placed) ?? conflictAmong(all, setting) };
 }
 
 /** The error with which the registry would refuse declarations that are valid one by one, but not together. */
@@ -134,6 +156,26 @@ function labelOf({ id, service }: Partial<ServiceInput>, index: number): string 
   return [id, service].find((text) => typeof text === 'string') ?? `number ${index + 1}`;
 }
 
+function twice(what: string, id: string, [first, second]: readonly [string, string]): Error {
+  const other = first === second ? '' : ` The other is in ${first}.`;
+  return configError(
+    second,
+    `two ${what} have the id '${id}'.${other} Give each an id of its own.`,
+  );
+}
+
+/** The error for the first id that two of the checks have. */
+function sharedId(checks: readonly Placed[]): Error | undefined {
+  const places = new Map<string, string>();
+  for (const { id, where } of checks) {
+    if (id === undefined) continue;
+    const first = places.get(id);
+    if (first !== undefined) return twice('checks', id, [first, where]);
+    places.set(id, where);
+  }
+  return undefined;
+}
+
 /** Indexes the services by id. Throws `ERR_OPTION` if two services have the same id. */
 export function byId(
   services: readonly ServiceInput[],
@@ -142,11 +184,9 @@ export function byId(
   const wanted = new Map<string, ServiceInput>();
   for (const input of services) {
     const id = input.id ?? input.service;
-    if (wanted.has(id)) {
-      throw configError(
-        originOf(input),
-        `two services have the id '${id}'. Give each an id of its own.`,
-      );
+    const first = wanted.get(id);
+    if (first !== undefined) {
+      throw twice('services', id, [originOf(first), originOf(input)]);
     }
     wanted.set(id, input);
   }

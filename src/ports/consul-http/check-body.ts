@@ -22,8 +22,8 @@ import type { Fields } from './body-fields.ts';
 import { ConsulError } from './consul-request.ts';
 
 export interface CheckRules {
-  /** Whether an unknown first status means `critical`. Consul loads one from a file, but refuses it over HTTP. */
-  readonly takesUnknownStatus?: boolean;
+  /** Consul loads an unknown first status, and a foreign `ServiceID` inside a service, only from a file. */
+  readonly isFromFile?: boolean;
   /** Whether clients may register checks that run a script. */
   readonly scriptChecks: boolean;
 }
@@ -115,7 +115,7 @@ export function checksOfService(
 ): readonly NamedCheck[] {
   const given = values.map((value) => fieldsOf(value, checkFields)).filter(saysAnything);
   const checks = given.map((fields, index) => {
-    if (![service.id, ''].includes(textAt(fields, 'ServiceID'))) {
+    if (![service.id, ''].includes(textAt(fields, 'ServiceID')) && rules.isFromFile !== true) {
       throw invalid(
         fields,
         'ServiceID',
@@ -256,11 +256,19 @@ function withHost(target: string): string {
 /** Reads the request headers of an HTTP check. In Consul's format, each header has a list of values. */
 function headersOf(fields: Fields): Readonly<Record<string, string>> {
   const own = [...mapAt(fields, 'Header')]
-    .map(([name, values]) => [name, listOf(values ?? [], name).join(', ')] as const)
-    .filter(([, value]) => value !== '');
+    .map(([name, values]) => {
+      const separator = name.toLowerCase() === 'cookie' ? '; ' : ', ';
+      return [name, listOf(values ?? [], name).join(separator)] as const;
+    })
+    .filter(([name, value]) => value !== '' && !isComputedHeader(name));
   const names = new Set(own.map(([name]) => name.toLowerCase()));
   const others = Object.entries(consulHeaders).filter(([name]) => !names.has(name.toLowerCase()));
   return Object.fromEntries([...others, ...own]);
+}
+
+/** As in Consul, the check computes the length of its body. A wrong one would cut the body, or make the server wait. */
+export function isComputedHeader(name: string): boolean {
+  return name.toLowerCase() === 'content-length';
 }
 
 /** Reads a duration field, in whole milliseconds. */
@@ -273,7 +281,7 @@ function statusOf(fields: Fields, rules: CheckRules): CheckStatus {
   const text = textAt(fields, 'Status');
   if (text === '' || text === 'critical') return 'critical';
   if (text === 'passing' || text === 'warning') return text;
-  if (rules.takesUnknownStatus === true) return 'critical';
+  if (rules.isFromFile === true) return 'critical';
   throw fieldError(fields, 'Status', `Invalid check status: '${text}'`);
 }
 

@@ -1,5 +1,7 @@
 /** Converts a service from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
+import { isIPv6 } from 'node:net';
+
 import type { TaggedAddress } from '../../model/services/service.ts';
 import type { NamedService } from '../../registry/own-services/registration-types.ts';
 import { definedFields } from '../../utils/every-field.ts';
@@ -31,6 +33,7 @@ const refusedFields: Readonly<Record<string, string>> = {
   Proxy: noMesh,
   Connect: noMesh,
   SocketPath: 'Folkmoot has no services at Unix sockets: put the path into Meta',
+  Ports: 'Folkmoot has one port for each service: give Port, and a service for each further port',
   Locality: 'Folkmoot has no localities: put the region into Meta, or give the agent a zone',
 };
 
@@ -79,7 +82,7 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
     service: name,
     id,
     port: numberAt(fields, 'Port'),
-    address: address || undefined,
+    address: withoutBrackets(address) || undefined,
     tags: textsAt(fields, 'Tags'),
     meta: metaOf(fields),
     ...weightsOf(fields),
@@ -95,6 +98,12 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
 
 export function isAnyAddress(address: string): boolean {
   return address === '0.0.0.0' || address === '::' || address === '[::]';
+}
+
+/** People write an IPv6 address as in a URL, and Consul does not check it. */
+function withoutBrackets(address: string): string {
+  const [, inner = ''] = /^\[(.*)\]$/.exec(address) ?? [];
+  return isIPv6(inner) ? inner : address;
 }
 
 /** Whether a service definition asks for a sidecar proxy. Even an empty `Connect: { SidecarService: {} }` counts. */

@@ -23,7 +23,7 @@ const mistakes: [string, object[], string][] = [
   [
     'a check id of the node in a service',
     [{ check }, { service: { name: 'a', check } }],
-    'has that id',
+    'two checks have the id',
   ],
   [
     'services that are too large together',
