@@ -243,7 +243,8 @@ export class Registrar {
     if (registered === undefined) return;
     if (registered.isOfNode) this.#followNodeHealth();
     const result = await this.#announce([registered], [], false);
-    if (result.ok || this.#isClosed) return;
+    // A node that is leaving refuses each write, and has withdrawn its services.
+    if (result.ok || this.#isClosed || result.error.code === 'ERR_STATE') return;
     const fields = { id, code: result.error.code, reason: result.error.message };
     this.#options.note({ level: 'warn', text: 'a verdict could not be announced', fields });
   }
