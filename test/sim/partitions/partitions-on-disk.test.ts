@@ -207,38 +207,40 @@ describe('an outage that turns most servers critical', () => {
 });
 
 describe('a planned restart', () => {
+  const threeCopies = { nodes: [...abc, 'd'], copies: 3 };
+
   it('keeps the files, moves nothing, and holds back the next stop until it is over', async () => {
-    const { cluster, calls, write, status, expectKept } = await diskCluster({ nodes: abc });
+    const { cluster, calls, write, status, expectKept } = await diskCluster(threeCopies);
     const canStop = () => status('b').servers.map((one) => `${one.node} ${one.canStop}`);
     write('confirmed');
     calls.length = 0;
     await cluster.call('a', (app) => app.partitions.planRestart());
     await cluster.stop('a');
     await cluster.run(40_000);
-    expect(canStop()).toEqual(['b false', 'c false']);
+    expect(canStop()).toEqual(['b false', 'c false', 'd false']);
     write('meanwhile');
     cluster.restart('a');
     await cluster.run(5_000);
     expect(new Set(calls)).toEqual(new Set(['a acquire holders']));
-    expect(canStop()).toEqual(['a true', 'b true', 'c true']);
-    expectKept('meanwhile');
+    expect(canStop()).toEqual(['a true', 'b true', 'c true', 'd true']);
+    expectKept('meanwhile', 3);
   });
 
   it('ends when the server stays away for too long', async () => {
-    const { cluster, write, expectKept } = await diskCluster({ nodes: abc });
+    const { cluster, write, expectKept } = await diskCluster(threeCopies);
     write('confirmed');
     await cluster.call('a', (app) => app.partitions.planRestart({ withinMs: 20_000 }));
     await cluster.stop('a');
     await cluster.run(25_000);
-    expectKept('confirmed');
+    expectKept('confirmed', 3);
   });
 
-  it('hands over if the server has the only copy', async () => {
-    const { cluster, write, expectKept } = await diskCluster({ nodes: abc, copies: 1 });
+  it.each([1, 2])('hands over if the other copies are no quorum (copies: %i)', async (copies) => {
+    const { cluster, write, expectKept } = await diskCluster({ nodes: abc, copies });
     write('confirmed');
     await cluster.call('a', (app) => app.partitions.planRestart());
     await cluster.stop('a');
-    expectKept('confirmed', 1);
+    expectKept('confirmed', copies);
   });
 });
 
