@@ -1,6 +1,7 @@
 /** What a user sees of a played program, as numbers of which the lower is the better. */
 
-import type { Caller, Program } from './programs.ts';
+import type { DeployOutcome } from '../support/partitions/rolling-deploy.ts';
+import type { Caller, CallsProgram, Program } from './programs.ts';
 
 interface Call {
   readonly result: 'right' | 'wrong' | 'failed';
@@ -11,10 +12,19 @@ interface Call {
 }
 
 /** The result of `play.mjs`. */
-export interface Outcome {
+export type Outcome = CallsOutcome | DeployOutcome;
+
+interface CallsOutcome {
   /** For each caller. */
   readonly calls: readonly (readonly Call[])[];
   readonly goneAfterMs: number;
+  readonly aliases: {
+    /** Before the fault. */
+    readonly missing: number;
+    /** After their target has gone. */
+    readonly offered: number;
+    readonly flapping: number;
+  };
   readonly emitted: readonly string[];
   /** What each server has received. */
   readonly events: readonly (readonly { readonly id: string; readonly time: number }[])[];
@@ -34,10 +44,27 @@ export const tolerances = {
   'events with several times': { times: 1, plus: 0 },
   "events out of their sender's order": { times: 1, plus: 0 },
   'bytes of gossip': { times: 1.3, plus: 0 },
+  'copies moved': { times: 1.3, plus: 3 },
+  'longest stop, ms': { times: 1.5, plus: 2_000 },
+  'time of the deploy, ms': { times: 1.3, plus: 5_000 },
 } as const;
 
+/** The manual promises that these are 0. So they fail whatever the release does, which may have the same fault. */
+const promises = [
+  'aliases missing beside a healthy target',
+  'aliases offered without their target',
+  'aliases that flap',
+  'failed reads',
+  'partitions that a ready server lacks',
+  'deploys that hang',
+] as const;
+
+export function isPromise(name: Measure['name']): name is (typeof promises)[number] {
+  return promises.some((promise) => promise === name);
+}
+
 export interface Measure {
-  readonly name: keyof typeof tolerances;
+  readonly name: keyof typeof tolerances | (typeof promises)[number];
   readonly value: number;
   readonly caller?: Caller;
 }
@@ -52,10 +79,30 @@ const percent = (calls: readonly Call[], is: (call: Call) => boolean): number =>
 
 /** Two outcomes of one program give the same measures in the same order. */
 export function measuresOf(program: Program, outcome: Outcome): Measure[] {
+  return program.kind === 'deploy'
+    ? ofDeploy(outcome as DeployOutcome)
+    : ofCallsProgram(program, outcome as CallsOutcome);
+}
+
+function ofDeploy(outcome: DeployOutcome): Measure[] {
+  return [
+    { name: 'failed reads', value: outcome.failedReads },
+    { name: 'partitions that a ready server lacks', value: outcome.lackingWhenReady },
+    { name: 'deploys that hang', value: outcome.hangs ? 1 : 0 },
+    { name: 'copies moved', value: outcome.copiesMoved },
+    { name: 'longest stop, ms', value: outcome.longestStopMs },
+    { name: 'time of the deploy, ms', value: outcome.deployMs },
+  ];
+}
+
+function ofCallsProgram(program: CallsProgram, outcome: CallsOutcome): Measure[] {
   return [
     ...program.callers.flatMap((caller, at) => ofCalls(caller, outcome.calls[at] ?? [])),
     ...ofEvents(outcome),
     { name: 'time until the instance is gone, ms', value: outcome.goneAfterMs },
+    { name: 'aliases missing beside a healthy target', value: outcome.aliases.missing },
+    { name: 'aliases offered without their target', value: outcome.aliases.offered },
+    { name: 'aliases that flap', value: outcome.aliases.flapping },
     { name: 'bytes of gossip', value: outcome.bytes },
   ];
 }
@@ -83,7 +130,7 @@ function ofCalls(caller: Caller, calls: readonly Call[]): Measure[] {
   return measures.map((measure) => ({ ...measure, caller }));
 }
 
-function ofEvents({ emitted, events }: Outcome): Measure[] {
+function ofEvents({ emitted, events }: CallsOutcome): Measure[] {
   const copies = emitted.flatMap((id) => events.map((all) => all.filter((one) => one.id === id)));
   const timesOf = (id: string) =>
     new Set(events.flat().flatMap((one) => (one.id === id ? [one.time] : [])));

@@ -17,10 +17,18 @@ export function plantDoubledEvents(root: string, folder: string): void {
         node.emit = (...args) => emit(...args).then(() => emit(...args));
         return start(node);
       });`;
+  writeFileSync(
+    join(folder, 'index.mjs'),
+    `export * from ${JSON.stringify(pathToFileURL(resolve('folkmoot')))};`,
+  );
   for (const entry of ['testing', 'registry', 'http', 'undici']) {
     const text = `export * from ${real(entry)};${entry === 'testing' ? fault : ''}`;
     writeFileSync(join(folder, `${entry}.mjs`), text);
   }
-  const manifest = { name: 'folkmoot', version: 'planted', exports: { './*': './*.mjs' } };
+  const manifest = {
+    name: 'folkmoot',
+    version: 'planted',
+    exports: { '.': './index.mjs', './*': './*.mjs' },
+  };
   writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest));
 }

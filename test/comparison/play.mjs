@@ -11,10 +11,13 @@ import { pathToFileURL } from 'node:url';
 import { workerData } from 'piscina';
 import { request as undiciRequest } from 'undici';
 
+import { playDeploy } from '../support/partitions/rolling-deploy.ts';
+
 const require = createRequire(join(workerData, 'package.json'));
 const load = (name) => import(pathToFileURL(require.resolve(name)).href);
+const { stopOnSignals } = await load('folkmoot');
 const { startCluster } = await load('folkmoot/testing');
-const { createRegistry } = await load('folkmoot/registry');
+const { createRegistry, readinessOf } = await load('folkmoot/registry');
 const { RegistryAgent } = await load('folkmoot/http');
 const { registryDispatcher } = await load('folkmoot/undici');
 
@@ -26,13 +29,28 @@ const callEveryMs = 200;
 const callTimeoutMs = 8_000;
 const pollMs = 5_000;
 const goneWithinMs = 330_000;
+/** An alias follows its target's node only when that has failed, which can be later than the callers drop it. */
+const aliasesFollowWithinMs = 15_000;
+const aliasChangesMax = 50;
 const first = 'web-0';
 
-export default async function play(program) {
+export default function play(program) {
+  if (program.kind === 'calls') return playCalls(program);
+  const library = { startCluster, createRegistry, readinessOf, stopOnSignals };
+  return playDeploy(library, program.deploy, program.seed);
+}
+
+async function playCalls(program) {
   const instances = Array.from({ length: program.instances }, (_, at) => `web-${at}`);
   const callers = program.callers.map((_, at) => `caller-${at}`);
   const far = instances.filter((_, at) => program.otherZoneMs > 0 && at % 2 === 1);
-  const scenario = { ...program, far, hasFault: false, events: {}, emitted: [] };
+  const aliases = program.aliases.map(({ host, checkName }, at) => ({
+    service: `alias-${at}`,
+    node: host === 'first' ? callers[0] : callers.at(-1),
+    checkName,
+  }));
+  const seen = { events: {}, emitted: [], flapping: 0 };
+  const scenario = { ...program, ...seen, aliases, far, hasFault: false };
   const nodes = [...callers, ...instances];
   const options = { nodes, seed: program.seed, join: false, node: { seeds: callers } };
   const cluster = await startCluster(options, (node) => startServer(scenario, node));
@@ -49,15 +67,16 @@ export default async function play(program) {
     calls.push(await cluster.call(name, (app) => startCalls(scenario, app, program.callers[at])));
   await cluster.run(beforeFaultMs);
 
+  const observer = cluster.apps.get(callers[0]);
+  const countOffered = () =>
+    aliases.filter(({ service }) => observer.resolve(service).length > 0).length;
+  const missing = aliases.length - countOffered();
   const faultAt = cluster.now;
   let goneAfterMs;
-  cluster.apps
-    .get(callers[0])
-    .watch('web')
-    .subscribe(() => {
-      const listed = cluster.apps.get(callers[0]).resolve('web');
-      if (listed.every(({ node }) => node !== first)) goneAfterMs ??= cluster.now - faultAt;
-    });
+  observer.watch('web').subscribe(() => {
+    if (observer.resolve('web').every(({ node }) => node !== first))
+      goneAfterMs ??= cluster.now - faultAt;
+  });
   cluster.add('newcomer');
   await beginFault(scenario, cluster);
   await cluster.run(faultAt + afterFaultMs + callTimeoutMs - cluster.now);
@@ -70,8 +89,14 @@ export default async function play(program) {
     !cluster.isRunning(first) || (program.fault === 'hangs' && program.check !== 'none');
   const isOver = () => goneAfterMs !== undefined || cluster.now - faultAt >= goneWithinMs;
   if (mustGo) await cluster.until(isOver, { withinMs: 2 * goneWithinMs });
+  let offered = 0;
+  if (mustGo && goneAfterMs !== undefined) {
+    await cluster.run(Math.max(0, faultAt + goneAfterMs + aliasesFollowWithinMs - cluster.now));
+    offered = countOffered();
+  }
   return {
     calls,
+    aliases: { missing, offered, flapping: scenario.flapping },
     goneAfterMs: mustGo ? (goneAfterMs ?? goneWithinMs) : 0,
     emitted: scenario.emitted,
     events: survivors.map((name) => scenario.events[name]),
@@ -101,7 +126,29 @@ async function startServer(scenario, node) {
     zone: scenario.far.includes(node.name) ? 'b' : 'a',
   });
   if (node.name.startsWith('web')) await offer(scenario, registry, node.name);
+  await offerAliases(scenario, registry, node.name);
   return registry;
+}
+
+async function offerAliases(scenario, registry, name) {
+  let target = { node: first, service: 'web' };
+  for (const { node, service, checkName } of scenario.aliases) {
+    if (node === name)
+      await offerAlias(scenario, registry, service, { name: checkName, alias: target });
+    target = { node, service };
+  }
+}
+
+/** An alias can flap without any time passing, so that the play would never end. Such an alias is counted, and removed. */
+async function offerAlias(scenario, registry, service, check) {
+  const own = await registry.register({ service, port: 81, checks: [check] });
+  let changes = 0;
+  registry.watch(service).subscribe(() => {
+    changes += 1;
+    if (changes !== aliasChangesMax) return;
+    scenario.flapping += 1;
+    void own.deregister();
+  });
 }
 
 async function emit({ emitted }, node, count) {

@@ -3,25 +3,28 @@
 import { describe, expect, it } from 'vitest';
 
 import { Dice } from '../../support/runner/dice.ts';
-import { regressions } from '../../comparison/compare.ts';
+import { describeRegression, regressions } from '../../comparison/compare.ts';
 import type { Player } from '../../comparison/compare.ts';
-import { plain } from '../../comparison/harmed.ts';
+import { plain, plainDeploy } from '../../comparison/harmed.ts';
 import { measuresOf } from '../../comparison/measures.ts';
 import type { Measure } from '../../comparison/measures.ts';
+import type { Program } from '../../comparison/programs.ts';
+import { trades } from '../../comparison/trades.ts';
+import release from '../../last-release.json' with { type: 'json' };
 
 type Draw = (dice: Dice) => number;
 type Name = Measure['name'];
 
 const [share, failed] = ['share of the busiest instance, %', 'failed calls, %'] as const;
+const deploy: Program = { kind: 'deploy', seed: 1, deploy: plainDeploy };
 const sometimes =
   (chance: number, value: number): Draw =>
   (dice) =>
     dice.next() < chance ? value : 0;
 
 const playerOf = (name: Name, valueAt: (seed: number) => number): Player => ({
-  version: '1.0.0',
-  play: async ({ seed, callers }) =>
-    callers.map((caller) => ({ name, caller, value: valueAt(seed) })),
+  version: release.version,
+  play: async ({ seed }) => [{ name, value: valueAt(seed) }],
 });
 
 /** Compares 500 programs. Of those that are flagged, returns the share that fails, and the mean number of replays. */
@@ -40,7 +43,7 @@ async function judge(name: Name, earlier: Draw, later: Draw) {
 }
 
 /** Compares one program, whose figure is 0 on the earlier build. Its own seed is 1. */
-async function compare(name: Name, valueAt: (seed: number) => number, program = plain) {
+async function compare(name: Name, valueAt: (seed: number) => number, program: Program = plain) {
   let replays = -1;
   const before = playerOf(name, () => {
     replays += 1;
@@ -94,17 +97,35 @@ describe('a flagged program', () => {
   });
 
   it('passes if a trade covers the means', async () => {
-    const program = { ...plain, instances: 4, otherZoneMs: 150 };
-    const name = 'mean time to the first byte, ms';
-    expect(await compare(name, (seed) => (seed === 1 ? 200 : 100), program)).toEqual({
+    const name = 'time of the deploy, ms';
+    expect(await compare(name, (seed) => (seed === 1 ? 60_000 : 6_000), deploy)).toEqual({
       means: [],
       replays: 20,
     });
   });
 });
 
+describe('a figure that must be 0', () => {
+  it('fails with one seed, although the release is worse', async () => {
+    const [before, after] = [playerOf('failed reads', () => 9), playerOf('failed reads', () => 1)];
+    expect((await regressions(deploy, before, after)).map(describeRegression)).toEqual([
+      `failed reads: 1, but must be 0 (9 in ${release.version})`,
+    ]);
+  });
+
+  it('passes if only the release breaks the promise', async () => {
+    const [before, after] = [playerOf('failed reads', () => 9), playerOf('failed reads', () => 0)];
+    expect(await regressions(deploy, before, after)).toEqual([]);
+  });
+});
+
+it('each trade is one beside the last release', () => {
+  expect(trades.filter(({ beside }) => beside !== release.version)).toEqual([]);
+});
+
 it('a caller without a right answer has finite figures, so that they have a mean', () => {
-  const outcome = { calls: [[]], goneAfterMs: 0, emitted: [], events: [], bytes: 0 };
+  const aliases = { missing: 0, offered: 0, flapping: 0 };
+  const outcome = { calls: [[]], aliases, goneAfterMs: 0, emitted: [], events: [], bytes: 0 };
   expect(measuresOf(plain, outcome).filter(({ value }) => value !== 0)).toMatchObject([
     { name: share, value: 100 },
     { name: 'mean time to the first byte, ms', value: 60_000 },
