@@ -3,7 +3,11 @@
 import { describe, expect, it } from 'vitest';
 
 import { planServices } from '../../../../src/agent/daemon/plan-services.ts';
-import { restorable, storedService } from '../../../../src/agent/daemon/stored-services.ts';
+import {
+  restorable,
+  storedService,
+  withSuspended,
+} from '../../../../src/agent/daemon/stored-services.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
 import { isSuspended } from '../../../../src/registry/options/suspended-check.ts';
 import type { SavedService } from '../../../../src/registry/own-services/saved-service.ts';
@@ -49,6 +53,14 @@ it('a service is stored as the same object until it or the ids of its checks cha
   expect(storedService(saved, ids)).toBe(storedService(saved, ids));
   expect(storedService({ ...saved, maintenance: 'other' }, ids).maintenance).toBe('other');
   expect(storedService(saved)).not.toHaveProperty('chosenIds');
+});
+
+it('a suspended check does not go on with its last report', () => {
+  const reports = [{ check: 'alive', status: 'passing', output: '', at: 0 }] as const;
+  expect(withSuspended({ ...saved, reports }, [ttl], 'why')).toMatchObject({
+    reports: [],
+    statuses,
+  });
 });
 
 describe('after a restart', () => {
