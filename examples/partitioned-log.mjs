@@ -5,6 +5,7 @@
 //   NAME=c BIND=127.0.0.1:7003 PORT=8003 node partitioned-log.mjs
 //   curl -d hello '127.0.0.1:8001/records?key=k'; curl '127.0.0.1:8002/records?key=k'
 // A server keeps its files in the folder DATA, by default data/<NAME>. RPC=127.0.0.1:7373 opens a port for the command line.
+// With RESTART_MS=60000, a server that stops keeps its files, and the others wait so long for its return.
 // Packages: folkmoot
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -31,4 +32,4 @@ async function joinCluster() {
 // On etcd instead: await (await import('folkmoot/etcd')).connectEtcd({ name, url: 'http://etcd:2379' })
 const registry = await joinCluster();
 stopOnSignals(registry);
-await startLog(registry, PORT, new Store(DATA));
+await startLog(registry, PORT, new Store(DATA), { restartMs: Number(process.env.RESTART_MS ?? 0) });

@@ -80,6 +80,13 @@ describe.skipIf(lacking !== '')(`the manifests, on Kubernetes${lacking}`, () => 
     expect(applied.stderr).toBe('');
   });
 
+  it('have a StatefulSet that is accepted there too', async () => {
+    const flags = ['--dry-run=server', '--validate=strict'];
+    const folder = join(manifests, 'partitioned-log');
+    const { stdout, stderr } = await cluster.plane.kubectl('apply', ...flags, '--filename', folder);
+    expect([stdout.match(/ created /g)?.length, stderr]).toEqual([3, '']);
+  });
+
   it('make one cluster of pods that start together, by DNS and by the API server', async () => {
     const names = logs().map(({ name }) => name);
     expect([names.length, agents().length]).toEqual([3, 2]);

@@ -18,7 +18,9 @@ it('src/model/release.ts has the version of the package', () => {
 });
 
 it('each archive and image that a page or manifest names has the version of the package', () => {
-  const named = found(/folkmoot-[\d.]+\.tgz|(?:folkmoot|replicated-log):\d+\.\d+\.\d+/g);
+  const named = found(
+    /folkmoot-[\d.]+\.tgz|(?:folkmoot|replicated-log|partitioned-log):\d+\.\d+\.\d+/g,
+  );
   expect(named).not.toEqual([]);
   expect(named.filter((one) => !one.includes(version))).toEqual([]);
 });
