@@ -1,6 +1,5 @@
 /** Where the current build is worse than a release on purpose. */
 
-import type { Deploy } from '../support/partitions/deploys.ts';
 import type { Regression } from './compare.ts';
 
 interface Trade {
@@ -15,26 +14,8 @@ export const trades: readonly Trade[] = [
   {
     beside: '0.17.0',
     reason:
-      'A deploy waits until a restarted server has acquired its partitions. 0.17.0 was ready before that.',
-    covers: ({ name, program, value, earlier }) =>
-      name === 'time of the deploy, ms' &&
-      program.kind === 'deploy' &&
-      program.deploy.method !== 'new name' &&
-      value <= earlier + acquiringMs(program.deploy),
-  },
-  {
-    beside: '0.17.0',
-    reason:
-      'With two copies, a planned restart hands over. In 0.17.0 it moved nothing, and its requests failed.',
-    covers: ({ name, program }) =>
-      ['copies moved', 'longest stop, ms', 'time of the deploy, ms'].includes(name) &&
-      program.kind === 'deploy' &&
-      program.deploy.method === 'planRestart' &&
-      program.deploy.copies === 2,
+      'A deploy waits until a server has its partitions, and hands over one of two copies. Where 0.17.0 did not, it was quicker and moved less.',
+    covers: ({ program, releaseBreaksPromise }) =>
+      program.kind === 'deploy' && releaseBreaksPromise,
   },
 ];
-
-/** The longest time that all servers need for their partitions, of which each acquires four at a time. */
-function acquiringMs({ servers, count, copyMs, openMs }: Deploy): number {
-  return servers * Math.ceil(count / 4) * Math.max(copyMs, openMs);
-}

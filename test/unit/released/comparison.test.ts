@@ -43,13 +43,13 @@ async function judge(name: Name, earlier: Draw, later: Draw) {
 }
 
 /** Compares one program, whose figure is 0 on the earlier build. Its own seed is 1. */
-async function compare(name: Name, valueAt: (seed: number) => number, program: Program = plain) {
+async function compare(name: Name, valueAt: (seed: number) => number) {
   let replays = -1;
   const before = playerOf(name, () => {
     replays += 1;
     return 0;
   });
-  const found = await regressions(program, before, playerOf(name, valueAt));
+  const found = await regressions(plain, before, playerOf(name, valueAt));
   return { means: found.map(({ value }) => value), replays };
 }
 
@@ -96,12 +96,19 @@ describe('a flagged program', () => {
     expect((await compare(failed, () => Number.NaN)).means).toEqual([Number.NaN]);
   });
 
-  it('passes if a trade covers the means', async () => {
-    const name = 'time of the deploy, ms';
-    expect(await compare(name, (seed) => (seed === 1 ? 60_000 : 6_000), deploy)).toEqual({
-      means: [],
-      replays: 20,
+  it.each([
+    ['passes if a trade covers it', 1, []],
+    ['fails if it is outside the trade', 0, ['copies moved']],
+  ])('%s', async (_, failedReadsOfRelease, names) => {
+    const playerWith = (failedReads: number, moved: number): Player => ({
+      version: release.version,
+      play: async () => [
+        { name: 'failed reads', value: failedReads },
+        { name: 'copies moved', value: moved },
+      ],
     });
+    const found = await regressions(deploy, playerWith(failedReadsOfRelease, 0), playerWith(0, 9));
+    expect(found.map(({ name }) => name)).toEqual(names);
   });
 });
 
