@@ -60,7 +60,7 @@ describeWithPeers('a shared node beside a Go agent and the last release', (peer)
         () => false,
       ),
     );
-    await expect(b.keys.remove(second)).rejects.toThrow(/have this key again.*: shared\./);
+    await expect(b.keys.remove(second)).rejects.toThrow(/have this key again.*: old, shared\./);
     const c = await worker(third);
     await waitFor(() => warnings.some(({ text }) => String(text).includes('a spare key')));
     await c.keys.remove(second, configured);

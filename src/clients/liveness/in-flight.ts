@@ -30,6 +30,11 @@ export abstract class InFlight implements Indexed {
     this.instance = instance;
   }
 
+  /** Whether the request may be waiting for a place on a connection that other requests use. */
+  get isQueued(): boolean {
+    return false;
+  }
+
   /**
    * Called repeatedly while the instance's node does not answer pings. The node might just be paused, so the request
    * must not fail. The request either keeps waiting or moves to another instance. `isHidden`: a proxy hides its machine.
@@ -38,4 +43,16 @@ export abstract class InFlight implements Indexed {
 
   /** Called once when the node has failed, its machine does not answer, and no data was exchanged for `silenceMs`. The request must end. */
   abstract lost(error: FolkmootError): void;
+}
+
+/**
+ * The order in which to take requests away from an instance. Over HTTP/2, the end of a running request frees its place
+ * at once. A queued write would be sent there, and could then no longer move.
+ */
+export function* queuedFirst(requests: Iterable<InFlight>): Generator<InFlight> {
+  const { queued = [], running = [] } = Object.groupBy(requests, ({ isQueued }) =>
+    isQueued ? 'queued' : 'running',
+  );
+  // The end of one request can end others.
+  for (const request of [...queued, ...running]) if (request.position !== -1) yield request;
 }

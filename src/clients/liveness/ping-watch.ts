@@ -8,6 +8,7 @@
 
 import { BoundedMap } from '../../utils/bounded-map.ts';
 import type { Reachability } from '../../registry/api.ts';
+import { queuedFirst } from './in-flight.ts';
 import type { InFlight } from './in-flight.ts';
 import type { MachineWatch } from './machine-watch.ts';
 
@@ -113,7 +114,7 @@ export class PingWatch {
     while ((await this.#reachability.isSilent(node)) && peer.receivedAt < pingedAt) {
       isFirst = false;
       this.avoided.set(node, 'silent');
-      for (const request of this.#requests) {
+      for (const request of queuedFirst(this.#requests)) {
         const { instance } = request;
         const state = instance.node === node ? this.#machines.stateOf(instance) : 'up';
         if (state !== 'up') request.unreachable(state === 'hidden');

@@ -5,6 +5,7 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import type { GossipAddresses } from '../../registry/gossip-addresses.ts';
 import { addressOf } from '../routing/address-of.ts';
 import type { RankingOptions, ServiceReader } from '../client-options.ts';
+import { queuedFirst } from './in-flight.ts';
 import type { InFlight } from './in-flight.ts';
 import { MachineWatch } from './machine-watch.ts';
 import { PingWatch } from './ping-watch.ts';
@@ -78,7 +79,7 @@ export class SilenceWatch {
   #check(): void {
     if (this.#requests.size === 0) this.close();
     const known = new Map<string, ByNode>();
-    for (const request of this.#requests) {
+    for (const request of queuedFirst(this.#requests)) {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);

@@ -14,6 +14,7 @@ import { SteadyRequests } from '../../support/load/steady-requests.ts';
 import { folderUntil } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
 import { at, embed, heard } from '../../support/nodes/embedded.ts';
+import { protocols } from './protocols.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));
 const folder = folderUntil(afterAll);
@@ -45,47 +46,57 @@ describe.concurrent('a process that stops on signals', () => {
     expect(child.process.exitCode).toBe(130);
   });
 
-  it('as workers of node:cluster are replaced one by one without a lost request or a member event', async () => {
-    await using caller = await embed('caller', { profile: { ...profiles.lan, suspicionMult: 30 } });
-    const registry = await createRegistry(caller);
-    const events = heard(caller);
-    const options = {
-      name: 'box',
-      bind: `127.0.0.1:${await freePort('127.0.0.1')}`,
-      sharedSocket: join(folder, 'node.sock'),
-      seeds: [at(caller)],
-      logger: false,
-    };
-    await using primary = start({ options, port: await freePort('127.0.0.1'), workers: true });
-    const pids = () => registry.resolve('web').map(({ meta }) => Number(meta['pid']));
-    const fork = async (): Promise<number> => {
-      const known = pids();
-      primary.process.send('fork');
-      const pid = await waitFor(() => pids().find((one) => !known.includes(one)));
-      await waitFor(() => primary.lines.includes(`${pid} is ready with 2 members`));
-      return pid;
-    };
-    const stop = async (pid: number): Promise<void> => {
-      process.kill(pid, 'SIGTERM');
-      await waitFor(() => primary.lines.includes(`${pid} ended with 0`));
-    };
-    const [first, second] = [await fork(), await fork()];
-    const requests = new SteadyRequests(registry, 'http://web.service.folkmoot/', 8);
-    await requests.more(50);
-    // The first runs the protocol, and the second takes over from it.
-    await stop(first);
-    const third = await fork();
-    await stop(second);
-    await requests.more(50);
-    const { failures, answers } = await requests.end();
-    expect(failures).toEqual([]);
-    expect(new Set(answers.map(Number))).toEqual(new Set([first, second, third]));
-    expect(events).toEqual(['member-join box']);
-    await waitFor(() => registry.resolve('web', { healthy: false }).length === 1);
-    await stop(third);
-    await waitFor(() => events.length > 1);
-    expect(events).toEqual(['member-join box', 'member-leave box']);
-  });
+  it.each(protocols)(
+    'as workers of node:cluster are replaced one by one without a lost request or a member event ($name)',
+    async ({ origin, tls, client }) => {
+      await using caller = await embed('caller', {
+        profile: { ...profiles.lan, suspicionMult: 30 },
+      });
+      const registry = await createRegistry(caller);
+      const events = heard(caller);
+      const options = {
+        name: 'box',
+        bind: `127.0.0.1:${await freePort('127.0.0.1')}`,
+        sharedSocket: join(folder, `${tls ? 'secure' : 'plain'}.sock`),
+        seeds: [at(caller)],
+        logger: false,
+      };
+      await using primary = start({
+        options,
+        port: await freePort('127.0.0.1'),
+        workers: true,
+        tls,
+      });
+      const pids = () => registry.resolve('web').map(({ meta }) => Number(meta['pid']));
+      const fork = async (): Promise<number> => {
+        const known = pids();
+        primary.process.send('fork');
+        const pid = await waitFor(() => pids().find((one) => !known.includes(one)));
+        await waitFor(() => primary.lines.includes(`${pid} is ready with 2 members`));
+        return pid;
+      };
+      const stop = async (pid: number): Promise<void> => {
+        process.kill(pid, 'SIGTERM');
+        await waitFor(() => primary.lines.includes(`${pid} ended with 0`));
+      };
+      const [first, second] = [await fork(), await fork()];
+      const requests = new SteadyRequests(registry, origin, 8, client);
+      await requests.more(50);
+      // The first runs the protocol, and the second takes over from it.
+      await stop(first);
+      const third = await fork();
+      await stop(second);
+      await requests.more(50);
+      const { failures, answers } = await requests.end();
+      expect(failures).toEqual([]);
+      expect(new Set(answers.map(Number))).toEqual(new Set([first, second, third]));
+      expect(events).toEqual(['member-join box']);
+      await waitFor(() => registry.resolve('web', { healthy: false }).length === 1);
+      await stop(third);
+      await waitFor(() => events.length > 1);
+      expect(events).toEqual(['member-join box', 'member-leave box']);
+    },
+  );
 });
 
 function start(setting: object): Child {

@@ -2,11 +2,12 @@
 
 import cluster from 'node:cluster';
 import { createServer } from 'node:http';
+import { createSecureServer } from 'node:http2';
 
 import { createNode, stopOnSignals } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
-const { options, port = 0, workers = false, cleanUp, isTwice } = JSON.parse(process.argv[2]);
+const { options, port = 0, workers = false, cleanUp, isTwice, tls } = JSON.parse(process.argv[2]);
 
 if (cluster.isPrimary && workers) {
   process.on('message', () => cluster.fork());
@@ -22,9 +23,12 @@ if (cluster.isPrimary && workers) {
   stopOnSignals(node, { cleanUp: cleanUps[cleanUp] });
   if (isTwice) stopOnSignals(await createNode({ ...options, name: 'quick' }));
   setInterval(() => undefined, 1_000);
-  const server = createServer((request, response) => {
+  const answer = (request, response) => {
     request.resume().on('end', () => setTimeout(() => response.end(`${process.pid}`), 20));
-  });
+  };
+  const server = tls
+    ? createSecureServer({ ...tls, allowHTTP1: true }, answer)
+    : createServer(answer);
   const meta = { pid: `${process.pid}` };
   const served = await registry.serve('web', server.listen(port, '127.0.0.1'), { meta });
   await Promise.all([served.registered, registry.ready()]);

@@ -27,10 +27,11 @@ export async function testServer(
   name: string,
   listener?: RequestListener,
   given: Partial<ServiceInstance> = {},
+  create: (listener: RequestListener) => Server = createServer,
 ): Promise<TestServer> {
   const requests: IncomingMessage[] = [];
   const bodies: string[] = [];
-  const server = createServer((request, response) => {
+  const server = create((request, response) => {
     requests.push(request);
     if (listener !== undefined) {
       listener(request, response);

@@ -1,8 +1,11 @@
 /** POST requests to a service, one after the other on several connections. A POST that breaks is not sent again. */
 
+import { inspect } from 'node:util';
+
 import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
-import { request } from 'undici';
+import type { RegistryDispatcherOptions } from 'folkmoot/undici';
+import { fetch } from 'undici';
 
 import { waitFor } from '../results/wait-for.ts';
 
@@ -13,8 +16,13 @@ export class SteadyRequests {
   readonly #loops: readonly Promise<void>[];
   #isEnding = false;
 
-  constructor(registry: Registry, url: string, atOnce: number) {
-    this.#dispatcher = registryDispatcher(registry);
+  constructor(
+    registry: Registry,
+    url: string,
+    atOnce: number,
+    options?: RegistryDispatcherOptions,
+  ) {
+    this.#dispatcher = registryDispatcher(registry, options);
     this.#loops = Array.from({ length: atOnce }, () => this.#run(url));
   }
 
@@ -36,13 +44,14 @@ export class SteadyRequests {
     try {
       while (!this.#isEnding) {
         const options = { dispatcher: this.#dispatcher, method: 'POST', body: 'x' } as const;
-        const { statusCode, body } = await request(url, options);
-        const text = await body.text();
-        if (statusCode >= 300) throw new Error(`${statusCode} ${text}`);
+        // With `request`, undici would hide a refusal by an HTTP/2 server, and send the body again.
+        const response = await fetch(url, options);
+        const text = await response.text();
+        if (response.status >= 300) throw new Error(`${response.status} ${text}`);
         this.#answers.push(text);
       }
     } catch (error) {
-      this.#failures.push(String(error));
+      this.#failures.push(inspect(error));
     }
   }
 }

@@ -11,21 +11,25 @@ import { describe, expect, it } from 'vitest';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import type { FakeRegistry } from '../../support/fakes/fake-registry.ts';
-import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
+import { closeAfterTest, url } from './dispatchers.ts';
+import { cuttingProtocols, http1 } from './protocols.ts';
+import type { Protocol } from './protocols.ts';
 import { registryOf } from '../../support/clients/servers.ts';
 
 type Client = (registry: FakeRegistry, options: ClientOptions) => () => Promise<Readable>;
 
-describe.each<[string, Client]>([
-  [
-    'undici',
+describe.each<[string, Protocol, Client]>([
+  ...cuttingProtocols.map((protocol): [string, Protocol, Client] => [
+    `undici over ${protocol.name}`,
+    protocol,
     (registry, options) => {
-      const dispatcher = dispatcherOf(registry, options);
-      return async () => (await request(url, { dispatcher })).body;
+      const dispatcher = protocol.dispatcherOf(registry, options);
+      return async () => (await request(protocol.url, { dispatcher })).body;
     },
-  ],
+  ]),
   [
     'node:http',
+    http1,
     (registry, options) => {
       const agent = new RegistryAgent(registry.asRegistry(), options);
       closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
@@ -38,7 +42,9 @@ describe.each<[string, Client]>([
         )[0];
     },
   ],
-])('%s', (_, clientOf) => {
+])('%s', (_, protocol, clientOf) => {
+  const { start } = protocol;
+
   /** How many of ten requests go to the first instance, whose responses `cut` ends halfway. */
   async function callsOfFirst(
     options: ClientOptions,
@@ -65,7 +71,8 @@ describe.each<[string, Client]>([
     [{}, 4],
     [outliers, 5],
   ])('with %j avoids an instance after %i cut bodies', async (options, count) => {
-    expect(await callsOfFirst(options, (response) => response.destroy())).toBe(count);
+    expect(await callsOfFirst(options, ({ req }) => protocol.cut(req))).toBe(count);
+    if (protocol !== http1) return;
     expect(await callsOfFirst(options, ({ socket }) => socket?.resetAndDestroy())).toBe(count);
   });
 

@@ -20,8 +20,9 @@ import type { ServiceInstance } from '../../../../src/registry/api.ts';
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import { testCertificate, testKey } from '../../../support/clients/certificate.ts';
-import { closeAfterTest, dispatcherOf, get, start, url } from '../dispatchers.ts';
+import { closeAfterTest, start, url } from '../dispatchers.ts';
 import { clientOf, closeAll, namesSaid, say, start as startGrpc } from '../grpc-echo.ts';
+import { http1, protocols } from '../protocols.ts';
 import { served } from '../../../support/clients/servers.ts';
 
 afterEach(closeAll);
@@ -64,10 +65,10 @@ class Cluster extends FakeRegistry implements AsyncDisposable {
 }
 
 /** Two instances. Requests go to `gone` first, which holds them until `wake` is called. */
-async function twoInstances() {
+async function twoInstances(protocol = http1) {
   const held: ServerResponse[] = [];
-  const gone = await start('gone', (_request, response) => void held.push(response));
-  const well = await start('well');
+  const gone = await protocol.start('gone', (_request, response) => void held.push(response));
+  const well = await protocol.start('well');
   const wake = (): void => {
     for (const response of held.splice(0)) response.end('gone');
   };
@@ -85,23 +86,22 @@ async function twoTlsInstances() {
   return new Cluster(gone.instance, well.instance);
 }
 
-describe('undici', () => {
+describe.each(protocols)('undici over $name', (protocol) => {
   it('sends reads again, and avoids the instance until its node answers', async () => {
-    const { gone, well, held, wake, cluster } = await twoInstances();
-    const dispatcher = dispatcherOf(cluster);
-    const query = fetch(url, { dispatcher, method: 'QUERY', body: 'record' });
-    expect(await Promise.all([get(dispatcher), query.then((answer) => answer.text())])).toEqual([
-      'well',
-      'well',
-    ]);
+    const { gone, well, held, wake, cluster } = await twoInstances(protocol);
+    const dispatcher = protocol.dispatcherOf(cluster);
+    const query = fetch(protocol.url, { dispatcher, method: 'QUERY', body: 'record' });
+    expect(
+      await Promise.all([protocol.get(dispatcher), query.then((answer) => answer.text())]),
+    ).toEqual(['well', 'well']);
     expect(well.bodies).toContain('record');
     const asked = gone.requests.length;
-    for (let count = 0; count < 5; count += 1) expect(await get(dispatcher)).toBe('well');
+    for (let count = 0; count < 5; count += 1) expect(await protocol.get(dispatcher)).toBe('well');
     expect(gone.requests).toHaveLength(asked);
     cluster.isGone = false;
     held.length = 0;
     gone.server.on('request', wake);
-    await waitFor(async () => (await get(dispatcher)) === 'gone');
+    await waitFor(async () => (await protocol.get(dispatcher)) === 'gone');
   });
 
   const staying: readonly [string, string, RegistryDispatcherOptions][] = [
@@ -114,9 +114,12 @@ describe('undici', () => {
   ];
 
   it.each(staying)('neither repeats nor ends a request that %s', async (_name, method, options) => {
-    const { well, held, wake, cluster } = await twoInstances();
+    const { well, held, wake, cluster } = await twoInstances(protocol);
     cluster.isGone = false;
-    const response = fetch(url, { dispatcher: dispatcherOf(cluster, options), method });
+    const response = fetch(protocol.url, {
+      dispatcher: protocol.dispatcherOf(cluster, options),
+      method,
+    });
     await waitFor(() => held.length === 1);
     cluster.isGone = true;
     await cluster.pingTimedOut();
@@ -126,9 +129,9 @@ describe('undici', () => {
   });
 
   it('keeps waiting for the only instance', async () => {
-    const { gone, held, wake, cluster } = await twoInstances();
+    const { gone, held, wake, cluster } = await twoInstances(protocol);
     cluster.set([gone.instance]);
-    const answer = get(dispatcherOf(cluster));
+    const answer = protocol.get(protocol.dispatcherOf(cluster));
     await waitFor(() => held.length === 1);
     await cluster.pingTimedOut();
     wake();
@@ -137,10 +140,10 @@ describe('undici', () => {
   });
 
   it('does not interrupt a download', async () => {
-    const { gone, well, held, wake, cluster } = await twoInstances();
+    const { gone, well, held, wake, cluster } = await twoInstances(protocol);
     cluster.isGone = false;
     gone.server.on('request', () => held[0]?.write('half, '));
-    const response = await fetch(url, { dispatcher: dispatcherOf(cluster) });
+    const response = await fetch(protocol.url, { dispatcher: protocol.dispatcherOf(cluster) });
     cluster.isGone = true;
     await cluster.pingTimedOut();
     wake();
@@ -149,11 +152,11 @@ describe('undici', () => {
   });
 
   it('moves a POST that waits for a connection, and never writes it to the first instance', async () => {
-    const { gone, well, held, wake, cluster } = await twoInstances();
+    const { gone, well, held, wake, cluster } = await twoInstances(protocol);
     cluster.isGone = false;
-    const dispatcher = dispatcherOf(cluster, { connectionsMax: 1 });
+    const dispatcher = protocol.dispatcherOf(cluster, protocol.oneAtATime);
     const post = async (body: string): Promise<string> =>
-      (await fetch(url, { dispatcher, method: 'POST', body })).text();
+      (await fetch(protocol.url, { dispatcher, method: 'POST', body })).text();
     const [first, second] = [post('first'), post('second')];
     await waitFor(() => held.length === 1);
     cluster.isGone = true;
@@ -162,6 +165,18 @@ describe('undici', () => {
     expect(await first).toBe('gone');
     await dispatcher.close();
     expect([gone.requests.length, well.bodies]).toEqual([1, ['second']]);
+  });
+
+  it('moves a POST that waits behind a read, although the read frees its place', async () => {
+    const { gone, held, cluster } = await twoInstances(protocol);
+    cluster.isGone = false;
+    const dispatcher = protocol.dispatcherOf(cluster, protocol.oneAtATime);
+    const read = protocol.get(dispatcher);
+    await waitFor(() => held.length === 1);
+    const write = fetch(protocol.url, { dispatcher, method: 'POST', body: 'x' });
+    cluster.isGone = true;
+    expect([await read, await (await write).text()]).toEqual(['well', 'well']);
+    expect(gone.requests).toHaveLength(1);
   });
 });
 

@@ -12,48 +12,60 @@ import type { ClientOptions, HedgingOptions } from '../../../../src/clients/http
 import { FakeRegistry } from '../../../support/fakes/fake-registry.ts';
 import { waitFor } from '../../../support/results/wait-for.ts';
 import { closeAfterTest, dispatcherOf, start, url } from '../dispatchers.ts';
+import { http1, http2 } from '../protocols.ts';
+import type { Protocol } from '../protocols.ts';
 import type { TestServer } from '../../../support/clients/servers.ts';
 
 type Options = ClientOptions & { readonly hedging: HedgingOptions };
 
 const hedging = { hedgingDelayMs: 1 };
 
-const clients = {
-  undici: (registry: FakeRegistry, options: Options) => {
-    const dispatcher = dispatcherOf(registry, options);
-    return async (signal?: AbortSignal) =>
-      (await fetch(url, { dispatcher, signal: signal ?? null })).text();
-  },
-  'node:http': (registry: FakeRegistry, { hedging: given, ...options }: Options) => {
-    const agent = new RegistryAgent(registry.asRegistry(), options);
-    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
-    return async (signal?: AbortSignal) =>
-      text(await hedgedGet(url, { agent, hedging: given, signal }));
-  },
+type Client = (
+  registry: FakeRegistry,
+  options: Options,
+) => (signal?: AbortSignal) => Promise<string>;
+
+const byUndici =
+  (protocol: Protocol): Client =>
+  (registry, options) => {
+    const dispatcher = protocol.dispatcherOf(registry, options);
+    return async (signal) =>
+      (await fetch(protocol.url, { dispatcher, signal: signal ?? null })).text();
+  };
+
+const byAgent: Client = (registry, { hedging: given, ...options }) => {
+  const agent = new RegistryAgent(registry.asRegistry(), options);
+  closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
+  return async (signal?: AbortSignal) =>
+    text(await hedgedGet(url, { agent, hedging: given, signal }));
 };
 
-describe.each(Object.entries(clients))('a hedged read by %s', (_, clientOf) => {
+describe.each<[string, Protocol, Client]>([
+  ['undici', http1, byUndici(http1)],
+  ['undici over HTTP/2', http2, byUndici(http2)],
+  ['node:http', http1, byAgent],
+])('a hedged read by %s', (_, protocol, clientOf) => {
   it.each([0, 1])(
     'takes the first answer, of instance %i, and cancels the other request',
     async (winner) => {
-      const servers = [await holding('a'), await holding('b')];
+      const servers = [await holding('a', protocol), await holding('b', protocol)];
       const answer = clientOf(registryOf(servers), { hedging })();
       const responses = await Promise.all(servers.map(({ asked }) => asked()));
       responses[winner]?.end('first');
       expect(await answer).toBe('first');
-      await waitFor(() => responses[1 - winner]?.closed);
+      await waitFor(() => isClosed(responses[1 - winner]!));
     },
   );
 
   it('asks no other instance when the answer is in time', async () => {
-    const [a, b] = [await start('a'), await start('b')];
+    const [a, b] = [await protocol.start('a'), await protocol.start('b')];
     expect(await clientOf(registryOf([a, b]), { hedging: { hedgingDelayMs: 60_000 } })()).toBe('a');
     expect(b.connections.taken).toBe(0);
   });
 
   it('asks as many instances as maxAttempts says', async () => {
-    const [c, d] = [await holding('c'), await start('d')];
-    const registry = registryOf([await holding('a'), await holding('b'), c, d]);
+    const [c, d] = [await holding('c', protocol), await protocol.start('d')];
+    const registry = registryOf([await holding('a', protocol), await holding('b', protocol), c, d]);
     const answer = clientOf(registry, { hedging: { ...hedging, maxAttempts: 3 } })();
     (await c.asked()).end('c');
     expect([await answer, d.connections.taken]).toEqual(['c', 0]);
@@ -63,34 +75,34 @@ describe.each(Object.entries(clients))('a hedged read by %s', (_, clientOf) => {
     ['answers with an error', (response: ServerResponse) => response.writeHead(503).write('no')],
     ['breaks the connection', (response: ServerResponse) => response.destroy()],
   ])('waits for the other instance when one %s', async (_what, fail) => {
-    const [a, b] = [await holding('a'), await holding('b')];
+    const [a, b] = [await holding('a', protocol), await holding('b', protocol)];
     const answer = clientOf(registryOf([a, b]), { hedging })();
     const [slow, failing] = [await a.asked(), await b.asked()];
     fail(failing);
-    await waitFor(() => failing.closed);
+    await waitFor(() => isClosed(failing));
     slow.end('a');
     expect(await answer).toBe('a');
   });
 
   it('gives an error answer when all instances fail', async () => {
-    const [a, b] = [await holding('a'), await holding('b')];
+    const [a, b] = [await holding('a', protocol), await holding('b', protocol)];
     const answer = clientOf(registryOf([a, b]), { hedging })();
     for (const response of [await a.asked(), await b.asked()]) response.writeHead(503).end('no');
     expect(await answer).toBe('no');
   });
 
   it('cancels all requests when its caller gives up', async () => {
-    const [a, b] = [await holding('a'), await holding('b')];
+    const [a, b] = [await holding('a', protocol), await holding('b', protocol)];
     const caller = new AbortController();
     const answer = clientOf(registryOf([a, b]), { hedging })(caller.signal);
     const responses = [await a.asked(), await b.asked()];
     caller.abort();
     await expect(answer).rejects.toMatchObject({ name: 'AbortError' });
-    await waitFor(() => responses.every(({ closed }) => closed));
+    await waitFor(() => responses.every(isClosed));
   });
 
   it('stays within the retry budget', async () => {
-    const [a, b] = [await holding('a'), await start('b')];
+    const [a, b] = [await holding('a', protocol), await protocol.start('b')];
     const registry = registryOf([a, b]);
     const retryBudget = { budgetPercent: 0, minRetries: 0 };
     const answer = clientOf(registry, { hedging, retryBudget })();
@@ -128,10 +140,16 @@ it('node:http refuses to hedge a write, and names hedgedGet when an agent is to 
   expect(() => new RegistryAgent(registry, { hedging } as ClientOptions)).toThrow('hedgedGet');
 });
 
+/** A response of HTTP/2 has no property `closed`. */
+const closed = new WeakSet<ServerResponse>();
+const isClosed = (response: ServerResponse): boolean => closed.has(response);
+
 /** A server that leaves the answer to the test. */
-async function holding(name: string) {
+async function holding(name: string, protocol = http1) {
   const responses: ServerResponse[] = [];
-  const server = await start(name, (_, response) => void responses.push(response));
+  const server = await protocol.start(name, (_, response) => {
+    responses.push(response.on('close', () => closed.add(response)));
+  });
   return { ...server, asked: () => waitFor(() => responses[0], { describe: `${name} is asked` }) };
 }
 
