@@ -7,6 +7,16 @@ import { FolkmootError } from '../../../../src/model/error.ts';
 import { FakeNode, turn } from '../../../support/fakes/fake-node.ts';
 
 describe('when the thread is lost', () => {
+  it('sends the certificate authorities to the new registrar before the checks that use them', async () => {
+    const node = new FakeNode();
+    const registry = await node.open();
+    await registry.register({ service: 'log', port: 1, checks: [{ tcp: true, tls: {} }] });
+    node.restart();
+    await turn();
+    expect(node.kinds).toEqual(['trust', 'register', 'trust', 'register']);
+    await registry.close();
+  });
+
   it('sends all services to the new registrar, with their last check results', async () => {
     const node = new FakeNode();
     const registry = await node.open();
