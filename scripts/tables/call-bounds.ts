@@ -139,6 +139,14 @@ export const callSections: Sections = {
       },
     },
     {
+      seen: 'Further ones count towards `attemptsMax`',
+      bounds: {
+        'clients/routing/upstream.ts': [
+          '{skipsMax} attempts of one request that have sent nothing to a node that does not answer pings',
+        ],
+      },
+    },
+    {
       seen: 'The call fails with `ERR_WORKER`',
       bounds: {
         'registry/own-services/registrar-client.ts': [

@@ -56,7 +56,10 @@ export interface ClientOptions extends Pick<
   readonly strategy?: NonNullable<ResolveOptions['strategy']> | 'load-aware';
   /** The suffix of host names that stand for services: `<service>.<suffix>`. Default `service.folkmoot`. */
   readonly suffix?: string;
-  /** Maximum number of attempts for one request or connection, including the first. Default 3, at least 1. */
+  /**
+   * Maximum number of attempts for one request or connection, including the first. Default 3, at least 1. Unless you set
+   * it, up to 8 attempts do not count if they have sent nothing, and were given up because a node did not answer pings.
+   */
   readonly attemptsMax?: number;
   /**
    * How long the client prefers other instances after a connection to an instance has failed, in milliseconds. Default
@@ -148,6 +151,8 @@ export const distributions = {
 export interface ResolvedClientOptions extends OptionValues<typeof ownOptions>, Distribution {
   /** Whether the user has set `connectTimeoutMs`. Only then does one timeout rule out the last instance. */
   readonly isConnectTimeoutSet: boolean;
+  /** Whether the user has set `attemptsMax`. Only then does every attempt count. */
+  readonly isAttemptsMaxSet: boolean;
   /** A message for each option that has no effect. */
   readonly warnings: readonly string[];
   /** The options that select which instances are used. */
@@ -182,6 +187,7 @@ export function resolveClientOptions(
     ...own,
     waitMs: timerDelay(own.waitMs),
     connectTimeoutMs: timerDelay(own.connectTimeoutMs),
+    isAttemptsMaxSet: options.attemptsMax !== undefined,
     isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
     ...distributions[meant],
     warnings: [...missingKey(options), ...warnings],

@@ -3,7 +3,7 @@
 import { nextTick } from '../../system/tasks/next-turn.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { Upstream, FailedAttempt } from '../routing/upstream.ts';
+import type { Upstream, FailedAttempt, FailureReason } from '../routing/upstream.ts';
 import type { ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { startConnectTimer } from '../liveness/connect-timer.ts';
 import { InFlight } from '../liveness/in-flight.ts';
@@ -40,7 +40,7 @@ class Attempt extends InFlight {
   }
 
   unreachable(): void {
-    this.#dial.move(unreachableError(this.instance));
+    this.#dial.move({ error: unreachableError(this.instance), isSkipped: true });
   }
 
   lost(error: FolkmootError): void {
@@ -86,7 +86,7 @@ export class Dial {
   failed(error: Error): void {
     this.#step(() => {
       const { upstream, key } = this.#route;
-      this.#giveUp(error);
+      this.#giveUp({ error });
       this.#slow = this.#slow.filter((instance) => upstream.offers(instance));
       const next = this.#caller.canMove()
         ? (upstream.retry(this.#failures, key) ?? this.#slow.shift())
@@ -97,14 +97,14 @@ export class Dial {
   }
 
   /** Gives up an attempt that has not failed, but only if another instance can be tried instead. */
-  move(error: Error): void {
+  move(reason: FailureReason): void {
     this.#step(() => {
       const { upstream, key } = this.#route;
       const instance = this.#attempt?.instance;
       if (instance === undefined || !this.#caller.canMove()) return;
-      const other = upstream.instead(instance, this.#failures, key);
+      const other = upstream.instead({ instance, ...reason }, this.#failures, key);
       if (other === undefined) return;
-      this.#giveUp(error);
+      this.#giveUp(reason);
       this.#slow.push(instance);
       this.#try(other);
     });
@@ -137,19 +137,19 @@ export class Dial {
     const timedOut = (): void => {
       const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${ms} ms.`);
       // A plain socket has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
-      if (!isConnectTimeoutSet) this.move(error);
+      if (!isConnectTimeoutSet) this.move({ error });
       if (attempt === this.#attempt && (isConnectTimeoutSet || hasBetter())) this.failed(error);
     };
     this.#stopTimer = startConnectTimer(ms, () => this.#step(timedOut));
     this.#caller.attempt(instance);
   }
 
-  #giveUp(error: Error): void {
+  #giveUp(reason: FailureReason): void {
     const instance = this.#attempt?.instance;
     if (instance === undefined) return;
     this.#endAttempt();
     this.#route.router.ejections.add(instance);
-    this.#failures.push({ instance, failure: 'refused', error });
+    this.#failures.push({ instance, failure: 'refused', ...reason });
   }
 
   #endAttempt(): void {

@@ -115,3 +115,25 @@ describe('a request for a service without instances', () => {
     expect(await later).toMatchObject({ code: 'ERR_NO_INSTANCE' });
   });
 });
+
+it.each([
+  [{}, true, 11],
+  [{}, false, 3],
+  [{ attemptsMax: 3 }, true, 3],
+  [{ retryBudget: { budgetPercent: 0, minRetries: 4 } }, true, 5],
+])(
+  'with %j, a request whose attempts have sent nothing (%s) tries %i instances',
+  (options, isSkipped, count) => {
+    const registry = new FakeRegistry();
+    registry.set(Array.from({ length: 20 }, (_, index) => instanceAt({ port: index + 1 })));
+    const router = new Router(registry.asRegistry(), resolveClientOptions(options), () => 0);
+    const upstream = router.upstreamOf(host) as Upstream;
+    const earlier = [];
+    for (let instance = upstream.first(); instance !== undefined;) {
+      const current = { instance, isSkipped };
+      instance = upstream.instead(current, earlier);
+      earlier.push(current);
+    }
+    expect(earlier).toHaveLength(count);
+  },
+);
