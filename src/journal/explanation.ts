@@ -48,7 +48,12 @@ export function reasonsFor(journal: Journal, name: string, observer: string): Re
   const base = journal.base.get(name);
   const book = new AddressBook(journal.base.values());
   for (const { fact } of journal.entries) book.take(fact);
-  const narrator = new Narrator(name, { before: base, observer, book });
+  const narrator = new Narrator(name, {
+    before: base,
+    start: journal.baseStarts.get(name),
+    observer,
+    book,
+  });
   const story = new Story(narrator);
   for (const entry of journal.about(name)) story.take(entry);
   const gaps: ('dropped' | 'checkpoint')[] = [];
@@ -90,7 +95,7 @@ class Story {
     const { fact } = entry;
     const { narrated, isNew } = this.#narrator.narrate(entry);
     if (isJoin(fact)) this.#beginWith(narrated);
-    else if (explainsStatus(fact) && !this.#steps.includes(narrated)) {
+    else if ((explainsStatus(fact) || narrated.mayBeRestart) && !this.#steps.includes(narrated)) {
       if (isNew) this.#forgetWhatIsSettled(fact);
       this.#steps.push(narrated);
     }

@@ -7,6 +7,8 @@ import { evolve } from '../model/members/evolve.ts';
 import type { Members } from '../model/members/evolve.ts';
 import type { Fact } from '../model/members/fact.ts';
 import type { Member } from '../model/members/member.ts';
+import { statusStartOf } from './status-start.ts';
+import type { StatusStart } from './status-start.ts';
 
 /** Default number of entries. A full journal takes a few megabytes, and covers an hour or more in a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;
@@ -35,6 +37,7 @@ export class Journal {
   #lastIndex = 0;
   #baseAt: number | undefined;
   readonly #base: Members = new Map();
+  readonly #baseStarts = new Map<string, StatusStart>();
 
   constructor(options: JournalOptions = {}) {
     this.#entriesMax = Math.max(1, options.journalEntriesMax ?? journalEntriesMaxDefault);
@@ -62,6 +65,12 @@ export class Journal {
     return this.#base;
   }
 
+  /** @internal When each member of {@link base} got its status. */
+  get baseStarts(): ReadonlyMap<string, StatusStart> {
+    this.#followClock();
+    return this.#baseStarts;
+  }
+
   /** A copy of all entries, oldest first. */
   get entries(): readonly JournalEntry[] {
     this.#followClock();
@@ -76,8 +85,7 @@ export class Journal {
     if (dropped === undefined) {
       this.#ring.push(entry);
     } else {
-      evolve(this.#base, dropped.fact);
-      this.#baseAt = Math.max(this.#baseAt ?? -Infinity, dropped.fact.at);
+      this.#addToBase(dropped.fact);
       this.#ring[this.#oldest] = entry;
       this.#oldest = (this.#oldest + 1) % this.#entriesMax;
     }
@@ -113,6 +121,16 @@ export class Journal {
     return replay(wanted, this.#base.values());
   }
 
+  #addToBase(fact: Fact): void {
+    const before = this.#base.get(fact.name);
+    evolve(this.#base, fact);
+    const after = this.#base.get(fact.name);
+    const start = statusStartOf(fact, before, after);
+    if (after === undefined) this.#baseStarts.delete(fact.name);
+    else if (start !== undefined) this.#baseStarts.set(fact.name, start);
+    this.#baseAt = Math.max(this.#baseAt ?? -Infinity, fact.at);
+  }
+
   /**
    * If the system's time is set back, the facts move with it, or they would lie in the future. After a step forward
    * they stay, because the machine may only have slept.
@@ -124,6 +142,9 @@ export class Journal {
     if (stepMs >= 0) return;
     for (const [slot, { index, fact }] of this.#ring.entries()) {
       this.#ring[slot] = { index, fact: moved(fact, stepMs) };
+    }
+    for (const [name, start] of this.#baseStarts) {
+      this.#baseStarts.set(name, { ...start, at: start.at + stepMs });
     }
     if (this.#baseAt !== undefined) this.#baseAt += stepMs;
   }

@@ -8,6 +8,8 @@ import type { AddressBook } from './address-book.ts';
 import type { JournalEntry } from './journal.ts';
 import { consequenceText, sentenceOf } from './sentences.ts';
 import type { Setting } from './sentences.ts';
+import { listedStatusOf, mayBeRestart, statusStartOf } from './status-start.ts';
+import type { StatusStart } from './status-start.ts';
 
 /** A member's status, with two extra values. `reaped`: the member was removed. `unknown`: there is no data. */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
@@ -15,6 +17,8 @@ export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 /** One step of a member's history: a change and its consequences, with an English text that describes them. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
+  /** Whether the step may be a restart that was too quick to change the member's status. */
+  readonly mayBeRestart: boolean;
   /** Composed on demand, because a reader shows few of a burst's steps. */
   text: () => string;
 }
@@ -22,6 +26,8 @@ export interface NarratedFact {
 export interface NarratorOptions {
   /** The member's record as it was before the first journal entry. */
   readonly before: Member | undefined;
+  /** When `before` got its status. */
+  readonly start: StatusStart | undefined;
   /** The name of the local node, whose journal is being described. */
   readonly observer: string;
   readonly book: AddressBook;
@@ -37,18 +43,17 @@ export class Narrator {
   #suspectedAt: number | undefined;
   #accuser: string | undefined;
   #confirmations = 0;
-  #since: number | undefined;
+  #start: StatusStart | undefined;
   #wasListed: boolean;
-  #isFirstSight = false;
 
-  constructor(name: string, { before, observer, book }: NarratorOptions) {
+  constructor(name: string, { before, start, observer, book }: NarratorOptions) {
     this.#name = name;
     this.#observer = observer;
     this.#book = book;
-    this.#wasListed = before !== undefined && isListed(before);
+    this.#wasListed = listedStatusOf(before) !== undefined;
     if (before === undefined) return;
     this.#members.set(name, before);
-    this.#since = before.goneSince ?? before.nodeStateSince;
+    this.#start = start;
     if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
   }
 
@@ -59,33 +64,27 @@ export class Narrator {
 
   /** The node's status after all changes narrated so far. */
   get status(): KnownStatus {
-    const member = this.#members.get(this.#name);
-    if (member !== undefined && isListed(member)) return member.status;
-    return this.#wasListed ? 'reaped' : 'unknown';
+    return listedStatusOf(this.member) ?? (this.#wasListed ? 'reaped' : 'unknown');
   }
 
   /** When the node got its current status; `undefined` if the time is unknown. */
   get since(): number | undefined {
-    return this.status === 'unknown' ? undefined : this.#since;
+    return this.status === 'unknown' ? undefined : this.#start?.at;
   }
 
   /** Whether {@link since} is the time of the push/pull that first listed the node. That tells nothing of its age. */
   get isFirstSight(): boolean {
-    return this.#isFirstSight;
+    return this.#start?.isFirstSight === true;
   }
 
   /** Adds a journal entry to the history. If the previous entry caused this entry, the two entries form one step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
-    const statusBefore = this.status;
     evolve(this.#members, fact);
     const after = this.#members.get(this.#name);
-    this.#wasListed ||= after !== undefined && isListed(after);
-    if (this.status !== statusBefore) {
-      this.#since = fact.at;
-      this.#isFirstSight = statusBefore === 'unknown' && fact.cause.kind === 'push-pull';
-    }
+    this.#wasListed ||= listedStatusOf(after) !== undefined;
+    this.#start = statusStartOf(fact, before, after) ?? this.#start;
     const result = this.#continue(entry) ?? this.#begin(entry, before);
     this.#count(fact);
     return result;
@@ -110,7 +109,11 @@ export class Narrator {
     const { fact } = entry;
     const setting = this.#settingOf(fact, before);
     const text = isMissed(fact) ? this.#missed() : () => sentenceOf(fact, setting);
-    const narrated: NarratedFact = { entries: [entry], text };
+    const narrated: NarratedFact = {
+      entries: [entry],
+      mayBeRestart: mayBeRestart(fact, before),
+      text,
+    };
     this.#open = narrated;
     return { narrated, isNew: true };
   }
@@ -195,8 +198,4 @@ export function isMissed(fact: Fact | undefined): boolean {
 
 function missedText(status: KnownStatus, observer: string): string {
   return `What happened to it was missed, because the main thread of ${observer} was blocked for long or its engine was started again: how it came about is not known. Afterwards it was ${status}.`;
-}
-
-function isListed({ memberState }: Member): boolean {
-  return memberState !== 'none';
 }

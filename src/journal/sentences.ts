@@ -5,6 +5,7 @@ import { formatAddress, sameAddress } from '../model/addresses/address.ts';
 import type { Cause, Fact, NodeDescription, ProbeReport } from '../model/members/fact.ts';
 import type { LamportTime } from '../model/members/lamport.ts';
 import type { Member, Tags } from '../model/members/member.ts';
+import { mayBeRestart } from './status-start.ts';
 import { durationText } from './time-text.ts';
 
 /** The context that is needed to describe a change of a member. */
@@ -31,7 +32,9 @@ export function sentenceOf(fact: Fact, setting: Setting): string {
     case 'node-joined':
       return joinedText(fact, fact.cause, setting);
     case 'node-refreshed':
-      return refreshedText(fact, setting);
+      return mayBeRestart(fact, setting.before)
+        ? restartText(fact, setting)
+        : refreshedText(fact, setting);
     case 'node-refuted':
       return `It refuted the suspicion${afterText(setting.suspectedAt, fact.at)}, with incarnation ${fact.incarnation}${received}.`;
     case 'node-suspected':
@@ -134,6 +137,13 @@ function joinedText(
     : `, now at ${formatAddress(fact.address)} instead of ${formatAddress(before)}`;
   const since = before.goneSince ?? before.nodeStateSince;
   return `It came back, ${durationText(fact.at - since)} after it had ${gone}${moved}, with incarnation ${fact.incarnation}${received}.`;
+}
+
+function restartText({ cause }: Fact, setting: Setting): string {
+  const received = receivedText(cause, setting);
+  if (setting.before?.tags.has(capabilityKey) === true)
+    return `It restarted before ${setting.observer} missed it${received}.`;
+  return `It announced itself anew${received}. It may have restarted, or refuted a suspicion that ${setting.observer} had not heard of.`;
 }
 
 function refreshedText(

@@ -8,6 +8,7 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 import { changedTags } from './sentences.ts';
+import type { StatusStart } from './status-start.ts';
 
 export interface TimelineStep {
   /** The journal index of the step's first entry. It identifies the step, and orders the steps. */
@@ -21,20 +22,23 @@ export interface TimelineStep {
   readonly text: string;
 }
 
+type TimelineSource = Pick<Journal, 'base' | 'since'> & Partial<Pick<Journal, 'baseStarts'>>;
+
 /** Converts journal entries to timeline steps. Each call of `read` continues where the previous call stopped. */
 export class Timeline {
-  readonly #journal: Pick<Journal, 'base' | 'since'>;
+  readonly #journal: TimelineSource;
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #narrators = new Map<string, Narrator>();
   #lastIndex = 0;
 
   /** `observer` is the name of the node that the journal belongs to. */
-  constructor(journal: Pick<Journal, 'base' | 'since'>, observer: string) {
+  constructor(journal: TimelineSource, observer: string) {
     this.#journal = journal;
     this.#observer = observer;
     this.#book = new AddressBook(journal.base.values());
-    for (const member of journal.base.values()) this.#begin(member.name, member);
+    const { base, baseStarts } = journal;
+    for (const [name, member] of base) this.#begin(name, member, baseStarts?.get(name));
   }
 
   /** The latest `max` steps since the last call, oldest first. Changes without a visible effect are omitted. */
@@ -44,7 +48,7 @@ export class Timeline {
     const steps = new Map<NarratedFact, { readonly name: string; readonly status: KnownStatus }>();
     for (const entry of entries) {
       const { name } = entry.fact;
-      const narrator = this.#narrators.get(name) ?? this.#begin(name, undefined);
+      const narrator = this.#narrators.get(name) ?? this.#begin(name);
       const { narrated } = narrator.narrate(entry);
       steps.set(narrated, { name, status: narrator.status });
       this.#lastIndex = entry.index;
@@ -53,7 +57,7 @@ export class Timeline {
     for (const [narrated, { name, status }] of [...steps].toReversed()) {
       if (latest.length === max) break;
       const { index, fact: first } = narrated.entries[0] as JournalEntry; // A step begins with an entry.
-      if (narrated.entries.some(({ fact }) => isNoteworthy(fact, first)))
+      if (narrated.mayBeRestart || narrated.entries.some(({ fact }) => isNoteworthy(fact, first)))
         latest.push({ index, at: first.at, name, status, text: narrated.text() });
     }
     this.#dropPast(entries);
@@ -83,8 +87,13 @@ export class Timeline {
     }
   }
 
-  #begin(name: string, before: Member | undefined): Narrator {
-    const narrator = new Narrator(name, { before, observer: this.#observer, book: this.#book });
+  #begin(name: string, before?: Member, start?: StatusStart): Narrator {
+    const narrator = new Narrator(name, {
+      before,
+      start,
+      observer: this.#observer,
+      book: this.#book,
+    });
     this.#narrators.set(name, narrator);
     return narrator;
   }

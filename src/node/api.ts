@@ -56,10 +56,13 @@ export interface LeaveResult {
 }
 
 /** A read-only view of the journal of recent membership changes. `base` is the member list before those changes. */
-export type JournalView = Pick<
+export interface JournalView extends Pick<
   Journal,
   'lastIndex' | 'base' | 'entries' | 'since' | 'about' | 'replay'
->;
+> {
+  /** @internal It is optional, so that a node of the published type, which lacks it, fits this type. */
+  readonly baseStarts?: Journal['baseStarts'];
+}
 
 /** Statistics of the running node. Counters never decrease. */
 export interface NodeStats extends RuntimeStats, MessageStats {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { reasonsFor } from '../../../src/journal/explanation.ts';
 import { Journal } from '../../../src/journal/journal.ts';
 import { Timeline } from '../../../src/journal/timeline.ts';
 import { arrival, claim, fact } from '../../support/engine/facts.ts';
@@ -100,4 +101,40 @@ it('the timeline no longer knows the address of a node that was forgotten or has
     '10.0.0.3:7946.',
     'moved (10.0.0.4:7946).',
   ]);
+});
+
+const withRegistry = (incarnation: number, rg?: string) => ({
+  ...claim(incarnation),
+  tags: new Map(rg === undefined ? [] : [['rg', rg]]),
+});
+
+it.each([
+  ['another registry', '1:a', '1:b', /^It restarted before me missed it/],
+  ['no registry yet', '1:a', undefined, /^It restarted before me missed it/],
+  ['never a registry', undefined, undefined, /It may have restarted, or refuted a suspicion/],
+])(
+  'the timeline and the reasons show the quick restart of a node with %s',
+  (_, before, after, text) => {
+    const journal = journalOf([
+      fact({ kind: 'node-joined', ...withRegistry(1, before) }),
+      fact({ kind: 'member-joined', memberState: 'alive', statusTime: 0 }),
+      fact({ kind: 'node-refreshed', at: 9, ...withRegistry(2, after) }),
+    ]);
+    const steps = [{ at: 1 }, { at: 9, text: expect.stringMatching(text) }];
+    expect(new Timeline(journal, 'me').read()).toMatchObject(steps);
+    expect(reasonsFor(journal, 'web', 'me')).toMatchObject({ since: 9, chain: steps });
+  },
+);
+
+it.each([
+  ['the same registry', '1:a', gossip],
+  ['a command of its own', undefined, { kind: 'command', command: 'set-tags' } as const],
+])('a higher incarnation with %s is no restart', (_, rg, cause) => {
+  const journal = journalOf([
+    fact({ kind: 'node-joined', ...withRegistry(1, rg) }),
+    fact({ kind: 'member-joined', memberState: 'alive', statusTime: 0 }),
+    fact({ kind: 'node-refreshed', at: 9, cause, ...withRegistry(2, rg) }),
+  ]);
+  expect(new Timeline(journal, 'me').read()).toHaveLength(1);
+  expect(reasonsFor(journal, 'web', 'me').since).toBe(1);
 });
