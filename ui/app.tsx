@@ -8,8 +8,8 @@ import { ShownCluster } from './cluster.ts';
 import { follow } from './connection.ts';
 import type { ConnectionState } from './connection.ts';
 import { Header } from './header.tsx';
+import { LostBanner } from './lost-banner.tsx';
 import { usePlace, useRoute } from './navigation.ts';
-import { dateText } from './parts.tsx';
 import { TokenForm } from './token-form.tsx';
 import { viewOf } from './views.ts';
 
@@ -34,21 +34,20 @@ export function App(): JSX.Element {
     <>
       <Header cluster={cluster} route={route} isOld={isOld} />
       {isOld && (
-        <p class="banner bad lost" role="alert">
-          {state.reason} {hasData && `This data is from ${dateText(cluster.heardAt)}. `}
-          Trying again.
-        </p>
+        <LostBanner reason={state.reason} heardAt={hasData ? cluster.heardAt : undefined} />
       )}
-      {cluster.freeze !== '' && (
-        <p class="banner warn" role="status">
-          {cluster.freeze}
+      {[cluster.freeze, cluster.unlisted].filter(Boolean).map((text) => (
+        <p key={text} class="banner warn" role="status">
+          {text}
         </p>
-      )}
+      ))}
       <main>
         {hasData ? (
           <Shown key={path.join('/')} cluster={cluster} route={route} />
         ) : (
-          <p class="none">{state.kind === 'connecting' ? 'Asking the agent …' : ''}</p>
+          <p class="none" aria-busy="true">
+            {state.kind === 'connecting' ? 'Asking the agent …' : ''}
+          </p>
         )}
       </main>
     </>

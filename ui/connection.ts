@@ -1,57 +1,10 @@
-/** Requests to the agent: single requests, and the stream of updates, which reconnects when it breaks. */
+/** Follows the agent's stream of updates, and connects again when it breaks. */
 
 import { beatMs } from '../src/ports/ui/protocol.ts';
 import type { LiveMessage } from '../src/ports/ui/protocol.ts';
-
-/** The key of the token in `sessionStorage`, which lasts until the tab is closed. */
-const tokenKey = 'folkmoot-token';
-
-export function setToken(token: string): void {
-  sessionStorage.setItem(tokenKey, token);
-}
-
-function headers(): Record<string, string> {
-  const token = sessionStorage.getItem(tokenKey) ?? '';
-  // No header can carry control characters, so the agent cannot accept such a token.
-  if (/\p{Cc}/u.test(token)) throw new Refused(403, '');
-  // A header is a string of bytes.
-  const bytes = String.fromCodePoint(...new TextEncoder().encode(token));
-  return token === '' ? {} : { 'X-Consul-Token': bytes };
-}
-
-/** An error response from the agent, or from a proxy. */
-class Refused extends Error {
-  readonly status: number;
-
-  constructor(status: number, text: string) {
-    super(text || `The agent answered ${status}.`);
-    this.status = status;
-  }
-}
-
-/** Says why a request has failed. The browser's own messages, such as "Failed to fetch", do not help. */
-export function reasonOf(error: unknown): string {
-  return error instanceof Refused ? error.message : 'The agent cannot be reached.';
-}
-
-async function request(path: string, signal: AbortSignal): Promise<Response> {
-  const response = await fetch(`data/${path}`, { headers: headers(), signal });
-  if (response.ok) return response;
-  const { status } = response;
-  // The agent refuses in plain text. A proxy sends a whole page.
-  const isPage = response.headers.get('Content-Type')?.includes('html') === true;
-  const ofProxy = `The agent cannot be reached: a proxy answered ${status}.`;
-  throw new Refused(status, isPage ? ofProxy : await response.text());
-}
-
-export async function ask<T>(
-  path: string,
-  query: Readonly<Record<string, string>>,
-  signal: AbortSignal,
-): Promise<T> {
-  const response = await request(`${path}?${new URLSearchParams(query)}`, signal);
-  return (await response.json()) as T; // The agent and this page are of one version.
-}
+import { brokenMs, lockReasonOf, reasonOf } from './requests.ts';
+import { readShared } from './shared-stream.ts';
+import type { SharedEnd } from './shared-stream.ts';
 
 export type ConnectionState =
   | { readonly kind: 'connecting' | 'live' }
@@ -71,12 +24,10 @@ const retryMsMax = 10_000;
 export const hiddenMs = 60_000;
 /** After this much silence, the page says that its data is old. */
 const silentMs = beatMs * 2.5;
-/** After this much silence, the page connects again. A slow agent gets that long to send the full state. */
-const brokenMs = 30_000;
 
 /**
- * Streams updates until `signal` aborts or the agent demands a token. A hidden tab closes its connection, because
- * browsers allow only six connections to one host and a seventh tab would hang.
+ * Streams updates until `signal` aborts. It also tries again after a refusal, which may be that of a proxy and pass. A
+ * hidden tab closes its connection between its updates, because nobody sees them.
  */
 export async function follow({ message, state }: Listener, signal: AbortSignal): Promise<void> {
   let retryMs = retryMsMin;
@@ -88,7 +39,8 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
         retryMs = retryMsMin;
       };
       const silent = (): void => state({ kind: 'lost', reason: 'The agent does not answer.' });
-      const end = await readLines(signal, heard, silent);
+      const end = await readMessages(signal, heard, silent);
+      if (end === 'released') continue;
       if (end === 'hidden') {
         await pause(hiddenMs, signal);
         continue;
@@ -96,32 +48,20 @@ export async function follow({ message, state }: Listener, signal: AbortSignal):
       state({ kind: 'lost', reason: 'The agent has ended the connection.' });
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof Refused && (error.status === 401 || error.status === 403)) {
-        state({ kind: 'locked', reason: lockText(error) });
-        sessionStorage.removeItem(tokenKey);
-        return;
-      }
-      state({ kind: 'lost', reason: reasonOf(error) });
+      const reason = lockReasonOf(error);
+      if (reason === undefined) state({ kind: 'lost', reason: reasonOf(error) });
+      else state({ kind: 'locked', reason });
     }
     await pause(retryMs, signal);
     retryMs = Math.min(retryMsMax, retryMs * 2);
   }
 }
 
-function lockText({ status, message }: Refused): string {
-  if (sessionStorage.getItem(tokenKey) !== null) return 'The agent did not accept this token.';
-  // A 403 without a token has a cause of its own, such as a host name that a proxy has passed on.
-  return status === 403 ? message : '';
-}
-
-/** Why the stream of updates stopped: the agent ended it, or the tab was hidden. */
-type StreamEnd = 'ended' | 'hidden';
-
-async function readLines(
+async function readMessages(
   signal: AbortSignal,
   tell: (message: LiveMessage) => void,
   silent: () => void,
-): Promise<StreamEnd> {
+): Promise<SharedEnd | 'hidden'> {
   const over = new AbortController();
   const stop = (): void => over.abort();
   let isAnswered = false;
@@ -135,32 +75,19 @@ async function readLines(
   document.addEventListener('visibilitychange', hide);
   const watch = () => [setTimeout(silent, silentMs), setTimeout(stop, brokenMs)];
   let timers = watch();
+  const progress = (): void => {
+    timers.forEach(clearTimeout);
+    timers = watch();
+  };
+  const line = (text: string): void => {
+    const message = JSON.parse(text) as LiveMessage; // The agent and this page are of one version.
+    tell(message);
+    // The title of a hidden tab must count what the callers avoid too.
+    isAnswered = !message.isAsking;
+    hide();
+  };
   try {
-    const { body } = await request('live', over.signal);
-    const reader = (body as ReadableStream<Uint8Array>).getReader(); // It is only missing for HEAD.
-    const decoder = new TextDecoder();
-    let rest = '';
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) return 'ended';
-      timers.forEach(clearTimeout);
-      timers = watch();
-      const text = decoder.decode(value, { stream: true });
-      // The first line is long and arrives in many chunks, so do not split the buffer before a line is complete.
-      if (!text.includes('\n')) {
-        rest += text;
-        continue;
-      }
-      const lines = (rest + text).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) {
-        const message = JSON.parse(line) as LiveMessage; // The agent and this page are of one version.
-        tell(message);
-        // The title of a hidden tab must count what the callers avoid too.
-        isAnswered = !message.isAsking;
-      }
-      hide();
-    }
+    return await readShared({ line, progress }, over.signal);
   } catch (error) {
     if (isHidden) return 'hidden';
     throw error;
@@ -168,6 +95,7 @@ async function readLines(
     timers.forEach(clearTimeout);
     signal.removeEventListener('abort', stop);
     document.removeEventListener('visibilitychange', hide);
+    stop();
   }
 }
 

@@ -8,7 +8,7 @@ import type { ShownCluster } from './cluster.ts';
 import { labelsFor } from './labels.ts';
 import { layOut } from './lay-out.ts';
 import type { Placed, MapRing } from './lay-out.ts';
-import { Mark, Progress, Rows, search, Search, wordsOf } from './parts.tsx';
+import { Mark, NodeLink, Progress, Rows, search, Search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { useAnswer } from './use-answer.ts';
@@ -26,7 +26,7 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
   const { placed, rings } = useMemo(() => layOut(value, from), [value, from]);
   const there = placed.filter(({ name }) => isThere(cluster, name));
   const found = search(there, wordsOf(route), ({ name, rttMs }) =>
-    [cluster.nodes.get(name)?.status, name, rttText(rttMs)].join(' '),
+    [cluster.member(name)?.status, name, rttText(rttMs)].join(' '),
   );
   const lack = value.some(({ name }) => name === from)
     ? 'No other node has a coordinate yet.'
@@ -52,10 +52,10 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
               row={({ name, rttMs }) => (
                 <tr key={name}>
                   <td class="status">
-                    <Mark is={cluster.nodes.get(name)?.status ?? 'none'} />
+                    <Mark is={cluster.member(name)?.status ?? 'none'} />
                   </td>
                   <th scope="row">
-                    <a href={linkTo(['nodes', name])}>{name}</a>
+                    <NodeLink name={name} />
                   </th>
                   <td class="value">{rttText(rttMs)}</td>
                   <td class="value">
@@ -72,7 +72,7 @@ export function Distances({ cluster, route }: ViewProps): JSX.Element {
 }
 
 function isThere(cluster: ShownCluster, name: string): boolean {
-  const status = cluster.nodes.get(name)?.status;
+  const status = cluster.member(name)?.status;
   return status === 'alive' || status === 'suspect' || status === 'leaving';
 }
 
@@ -88,7 +88,7 @@ function Circles({ found, rings, cluster }: CirclesProps): JSX.Element {
   const dotSize = textSize * 45 * Math.min(1, Math.sqrt(100 / found.length));
   const nodes = found.map((node) => ({
     node,
-    status: cluster.nodes.get(node.name)?.status ?? '',
+    status: cluster.member(node.name)?.status ?? '',
   }));
   // A key for `useMemo`, so that thousands of circles are rendered again only when a node has changed.
   const content = nodes.map(({ node: { name }, status }) => `${status} ${name}`).join('\n');

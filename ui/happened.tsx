@@ -3,6 +3,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
+import { namesText } from '../src/model/services/names-text.ts';
 import type { ServiceStep } from '../src/model/services/service-step.ts';
 import { historyMax } from '../src/ports/ui/protocol.ts';
 import type { ShownHistory, ShownServiceHistory, ShownStep } from '../src/ports/ui/protocol.ts';
@@ -11,16 +12,17 @@ import {
   HistoryStart,
   Mark,
   More,
+  nameText,
   Progress,
   rowsOf,
   search,
   Search,
   When,
-  whenText,
   wordsOf,
 } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
+import { dayText, whenText } from './time.ts';
 import { useAnswer } from './use-answer.ts';
 
 /** A step of the services can still grow, so the page asks for them again in place of adding to them. */
@@ -56,8 +58,8 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
   const all: AnyStep[] = [...fetched, ...live, ...(ofServices.value?.steps ?? [])];
   const now = cluster.now();
   const words = wordsOf(route);
-  const found = search(all, words, ({ at, status, name, text }) =>
-    [whenText(at, now), status, name, text].join(' '),
+  const found = search(all, words, (step) =>
+    [whenText(step.at, now), step.status, step.name, step.text, ...namesOf(step)].join(' '),
   );
   const none = words.length === 0 ? 'No history entries. ' : 'No entry matches the search. ';
   return (
@@ -68,7 +70,12 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
           .slice(-rowsOf(route))
           .toReversed()
           .map((step) => (
-            <Step key={`${'isOneService' in step} ${step.index}`} step={step} now={now} />
+            <Step
+              key={`${'isOneService' in step} ${step.index}`}
+              step={step}
+              now={now}
+              matches={hiddenMatches(step, words)}
+            />
           ))}
       </ol>
       <More route={route} total={found.length} />
@@ -89,14 +96,28 @@ function Steps({ cluster, route }: ViewProps): JSX.Element {
   );
 }
 
+function namesOf(step: AnyStep): readonly string[] {
+  return ('names' in step ? step.names : undefined) ?? [];
+}
+
+/** The names by which the search has found a line that stands for many instances, and does not show them. */
+function hiddenMatches(step: AnyStep, words: readonly string[]): string {
+  const shown = `${step.name} ${step.text}`.toLowerCase();
+  const missing = words.filter((word) => !shown.includes(word));
+  return namesText(
+    namesOf(step).filter((name) => missing.some((word) => name.toLowerCase().includes(word))),
+  );
+}
+
 interface StepProps {
+  readonly matches: string;
   readonly step: AnyStep;
   readonly now: number;
 }
 
-function Step({ step, now }: StepProps): JSX.Element {
+function Step({ step, now, matches }: StepProps): JSX.Element {
   const { at, name, status, text } = step;
-  const today = new Date(now).toDateString();
+  const today = dayText(now);
   // Preact skips diffing when it gets the same element again.
   return useMemo(
     () => (
@@ -106,12 +127,15 @@ function Step({ step, now }: StepProps): JSX.Element {
         </a>
         <Mark is={status} />
         <a class="name" href={linkTo(pathOf(step))}>
-          {name}
+          {nameText(name)}
         </a>
-        <p>{text}</p>
+        <p>
+          {text}
+          {matches && <span class="also"> Among them: {matches}.</span>}
+        </p>
       </li>
     ),
-    [at, name, status, text, today],
+    [at, name, status, text, matches, today],
   );
 }
 

@@ -9,6 +9,7 @@ import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { nodeBadges, serviceBadges } from './summaries.ts';
 import type { Badge } from './summaries.ts';
+import { withoutOverrides } from './text-direction.ts';
 import { viewOf, views } from './views.ts';
 
 interface HeaderProps extends ViewProps {
@@ -18,13 +19,13 @@ interface HeaderProps extends ViewProps {
 
 export function Header({ cluster, route, isOld }: HeaderProps): JSX.Element {
   const hasData = cluster.observer !== '';
-  const services = cluster.services();
-  const nodes = cluster.nodeSummaries();
+  const services = [...cluster.services.values()];
+  const nodes = [...cluster.nodes.values()];
   const badges = { services: serviceBadges(services), nodes: nodeBadges(nodes, cluster.now()) };
   const problems = [...badges.services, ...badges.nodes].reduce((sum, { count }) => sum + count, 0);
   const state = isOld ? '(offline) ' : problems > 0 ? `(${countText(problems)}) ` : '';
   const names = [route.path[1], viewOf(route).title, cluster.observer, 'Folkmoot'];
-  useTitle(state + names.filter(Boolean).join(' – '));
+  useTitle(state + withoutOverrides(names.filter(Boolean).join(' – ')));
   const counts: Readonly<Record<string, JSX.Element>> = {
     services: <Counts total={services.length} badges={badges.services} />,
     nodes: <Counts total={nodes.length} badges={badges.nodes} />,

@@ -9,22 +9,30 @@ import { instanceStatusOf, problemOf } from '../src/model/services/service-summa
 import { formatAge, problemAgeMs } from '../src/model/services/status-history.ts';
 import type { OutputsResponse } from '../src/model/services/status-history.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
+import { Avoided, callerListText } from './callers.tsx';
+import type { Callers } from './callers.tsx';
 import type { ShownCluster } from './cluster.ts';
 import { checkText, LastResults, Outputs, withoutColours } from './outputs.tsx';
-import { Mark, Tags } from './parts.tsx';
-import { linkTo } from './route.ts';
+import { Mark, NodeLink, pairText, Tags } from './parts.tsx';
 import { unloaded } from './use-answer.ts';
 import type { Loaded } from './use-answer.ts';
+import type { ViewInstances } from './view-instances.ts';
 
 /** What the owners have answered, by the place of the instance. */
 export type Answers = ReadonlyMap<string, Loaded<OutputsResponse>>;
 
+export interface RowSources {
+  readonly cluster: ShownCluster;
+  readonly instances: ViewInstances;
+  readonly callers: Callers | undefined;
+}
+
 /** The records whose checks explain an instance's status: its own, and its node's if one of those fails. */
 export function checkedOf(
   instance: ShownInstance,
-  cluster: ShownCluster,
+  instances: ViewInstances,
 ): readonly ShownInstance[] {
-  const ofNode = instance.nodeHealth && cluster.nodeRecords.get(instance.node);
+  const ofNode = instance.nodeHealth && instances.nodeRecord(instance.node);
   return ofNode ? [instance, ofNode] : [instance];
 }
 
@@ -37,16 +45,17 @@ export function isOpenAtFirst(instance: ShownInstance): boolean {
 /** All that the rows of an instance show, for the search. */
 export function rowText(
   instance: ShownInstance,
-  cluster: ShownCluster,
+  { cluster, instances, callers }: RowSources,
   answers: Answers | undefined,
 ): string {
   const { node, id, address, taggedAddresses } = instance;
-  const checked = checkedOf(instance, cluster);
+  const checked = checkedOf(instance, instances);
   return [
     instanceStatusOf(instance),
     ageText(instance, answers?.get(placeOf(instance)), cluster),
     instance.maintenanceReason || instance.nodeMaintenanceReason,
     callersText(instance, cluster),
+    callerListText((instance.avoidance && callers?.get(placeOf(instance))) ?? []),
     node,
     id,
     address,
@@ -75,7 +84,7 @@ function ageText(
   loaded: Loaded<OutputsResponse> | undefined,
   cluster: ShownCluster,
 ): string {
-  const member = cluster.nodes.get(instance.node);
+  const member = cluster.member(instance.node);
   // An age would stand still while no answers arrive.
   const history = loaded?.error === undefined ? loaded?.value?.history : undefined;
   const ageMs =
@@ -85,9 +94,8 @@ function ageText(
   return ageMs === undefined ? '' : `for ${formatAge(ageMs)}`;
 }
 
-interface InstanceProps {
+interface InstanceProps extends RowSources {
   readonly instance: ShownInstance;
-  readonly cluster: ShownCluster;
   readonly answers: Answers;
   readonly isOpen: boolean;
   readonly choose: (isOpen: boolean) => void;
@@ -96,37 +104,34 @@ interface InstanceProps {
 export function InstanceRows({
   instance,
   cluster,
+  instances,
+  callers,
   answers,
   isOpen,
   choose,
 }: InstanceProps): JSX.Element {
   const { node, id, service, maintenanceReason, nodeMaintenanceReason } = instance;
   const reason = maintenanceReason || nodeMaintenanceReason;
-  const checked = checkedOf(instance, cluster);
+  const checked = checkedOf(instance, instances);
   const checks = checksText(instance, checked);
   const [, ofNode] = checked;
   const [own = unloaded, nodes = unloaded] = checked.map((one) => answers.get(placeOf(one)));
   const age = ageText(instance, own, cluster);
-  const callers = callersText(instance, cluster);
-  const outputsOf = (one: ShownInstance, loaded: Loaded<OutputsResponse>): JSX.Element =>
-    instance.nodeStatus === 'failed' ? (
-      <LastResults instance={one} />
-    ) : (
-      <Outputs instance={one} loaded={loaded} />
-    );
+  const avoidance = callersText(instance, cluster);
+  const avoiding = callers?.get(placeOf(instance));
   // Each answer renders the whole view. Preact skips the rows that return the same element again.
   return useMemo(
     () => (
       <>
-        <tr class={isOpen ? 'open' : ''}>
+        <tr class={isOpen || avoidance ? 'open' : ''}>
           <td class="status">
             <InstanceMark instance={instance} />
             {age && <div class="also age">{age}</div>}
             {reason && <div class="also reason">{reason}</div>}
-            {callers && <div class="also reason">{callers}</div>}
+            {avoidance && <div class="also reason">{avoidance}</div>}
           </td>
           <th scope="row">
-            <a href={linkTo(['nodes', node])}>{node}</a>
+            <NodeLink name={node} />
             {id !== service && <span class="also"> {id}</span>}
           </th>
           <Addresses instance={instance} />
@@ -143,19 +148,35 @@ export function InstanceRows({
             <Tags tags={tagsOf(instance)} />
           </td>
         </tr>
+        {avoidance && (
+          <tr class={isOpen ? 'detail open' : 'detail'}>
+            <td colSpan={5}>
+              <Avoided instance={instance} callers={avoiding} />
+            </td>
+          </tr>
+        )}
         {isOpen && (
           <tr class="detail">
             <td colSpan={5}>
-              {instance.checks.length > 0 && outputsOf(instance, own)}
+              {instance.checks.length > 0 && <Results instance={instance} loaded={own} />}
               {ofNode && <div class="also">Checks of the node</div>}
-              {ofNode && outputsOf(ofNode, nodes)}
+              {ofNode && <Results instance={ofNode} loaded={nodes} />}
             </td>
           </tr>
         )}
       </>
     ),
-    [instance, ofNode, own, nodes, age, callers, isOpen],
+    [instance, ofNode, own, nodes, age, avoidance, avoiding, isOpen],
   );
+}
+
+interface ResultsProps extends Pick<InstanceProps, 'instance'> {
+  readonly loaded: Loaded<OutputsResponse>;
+}
+
+function Results({ instance, loaded }: ResultsProps): JSX.Element {
+  if (instance.nodeStatus === 'failed') return <LastResults instance={instance} />;
+  return <Outputs instance={instance} loaded={loaded} />;
 }
 
 /** A passing instance that callers avoid must not look well. */
@@ -191,8 +212,4 @@ function checksText({ nodeStatus }: ShownInstance, checked: readonly ShownInstan
 
 function tagsOf({ tags, zone, meta }: ShownInstance): readonly string[] {
   return [...tags, ...(zone === '' ? [] : [`zone ${zone}`]), ...meta.map(pairText)];
-}
-
-function pairText([key, value]: readonly [string, string]): string {
-  return `${key}=${value}`;
 }

@@ -4,8 +4,10 @@ import { render } from 'preact';
 
 import { App } from './app.tsx';
 import { keepPlaces } from './navigation.ts';
+import { renderWithoutOverrides } from './text-direction.ts';
 
 keepPlaces();
+renderWithoutOverrides();
 
 const place = document.querySelector('#page');
 if (place !== null) render(<App />, place);

@@ -2,16 +2,10 @@
 
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
-import { linkWith, routeOf } from './route.ts';
+import { loadPlace, storePlace } from './places.ts';
+import type { Place } from './places.ts';
+import { isSameRoute, linkWith, routeOf } from './route.ts';
 import type { PageRoute } from './route.ts';
-
-/** Where the user has left a view. The entry of the browser's history keeps it. */
-interface Place {
-  readonly top: number;
-  /** The link that the user has followed: its target, and its position among the view's links to that target. */
-  readonly href: string | null;
-  readonly at: number;
-}
 
 /** Safari throws if a page replaces its URL more than 100 times in 30 s, which a typist can reach. */
 const replaceGapMs = 400;
@@ -21,10 +15,16 @@ let unsaved: string | undefined;
 let isPausing = false;
 /** The place to which the page must go once its view has loaded. */
 let wanted: Place | undefined;
+/** Identifies the current entry of the browser's history, which keeps this id as its state. */
+let entry = '';
+/** The URL of that entry. When Back is announced, `location` already has the next one. */
+let entryHash = '';
+let followed: Place['link'];
 
 /** Sets one query parameter without adding an entry to the browser's history. */
 export function replaceQuery(route: PageRoute, name: string, value: string): void {
   unsaved = linkWith(route, name, value);
+  entryHash = unsaved;
   if (!isPausing) saveUrl();
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
@@ -32,18 +32,23 @@ export function replaceQuery(route: PageRoute, name: string, value: string): voi
 function saveUrl(): void {
   isPausing = unsaved !== undefined;
   if (unsaved === undefined) return;
-  history.replaceState(null, '', unsaved);
+  history.replaceState(entry, '', unsaved);
   unsaved = undefined;
   setTimeout(saveUrl, replaceGapMs);
 }
 
-/** Lets Back return to where the user left a view. The browser cannot do that, because the view has to load first. */
+/**
+ * Lets Back, Forward and a reload return to where the user left a view. The browser cannot do that, because the view has
+ * to load first.
+ */
 export function keepPlaces(): void {
   history.scrollRestoration = 'manual';
-  addEventListener('click', ({ target }) => savePlace(target), { capture: true });
-  addEventListener('popstate', ({ state }) => {
-    unsaved = undefined;
-    wanted = (state as Place | null) ?? { top: 0, href: null, at: 0 }; // Only `savePlace` stores a state.
+  enter();
+  addEventListener('click', ({ target }) => noteClick(target), { capture: true });
+  addEventListener('pagehide', leave);
+  addEventListener('popstate', () => {
+    leave();
+    enter();
   });
   // A view that loads slowly must not take the user away from a place of their own choice.
   for (const type of ['keydown', 'pointerdown', 'wheel']) {
@@ -51,24 +56,37 @@ export function keepPlaces(): void {
   }
 }
 
-function savePlace(clicked: EventTarget | null): void {
-  const link = clicked instanceof Element ? clicked.closest('main a') : null;
-  const href = link?.getAttribute('href') ?? null;
-  const place: Place = { top: scrollY, href, at: linksTo(href).findIndex((one) => one === link) };
-  history.replaceState(place, '', unsaved);
-  unsaved = undefined;
+function leave(): void {
+  storePlace(entry, { top: scrollY, link: followed, ...wanted, hash: entryHash });
 }
 
-function linksTo(href: string | null): readonly HTMLElement[] {
+function enter(): void {
+  entry = typeof history.state === 'string' ? history.state : String(Math.random());
+  wanted = loadPlace(entry) ?? { hash: location.hash, top: 0, link: undefined };
+  entryHash = wanted.hash;
+  followed = wanted.link;
+  unsaved = undefined;
+  // The user may have left this entry before it had the end of the search.
+  history.replaceState(entry, '', entryHash);
+}
+
+function noteClick(clicked: EventTarget | null): void {
+  const link = clicked instanceof Element ? clicked.closest<HTMLElement>('main a') : null;
+  const href = link?.getAttribute('href') ?? '';
+  followed = link === null ? undefined : { href, index: linksTo(href).indexOf(link) };
+}
+
+function linksTo(href: string): readonly HTMLElement[] {
   const links = [...document.querySelectorAll<HTMLElement>('main a')];
   return links.filter((link) => link.getAttribute('href') === href);
 }
 
-function goToWanted(): void {
-  if (wanted === undefined) return;
-  const { top, href, at } = wanted;
+function goToWanted(shown: PageRoute): void {
+  // Just after Back, the view that the user has left can still change.
+  if (wanted === undefined || !isSameRoute(shown, routeOf(wanted.hash))) return;
+  const { top, link } = wanted;
   scrollTo({ top });
-  linksTo(href)[at]?.focus({ preventScroll: true });
+  if (link !== undefined) linksTo(link.href)[link.index]?.focus({ preventScroll: true });
   if (document.querySelector('[aria-busy]') === null) wanted = undefined;
 }
 
@@ -98,9 +116,9 @@ export function usePlace(route: PageRoute, isLocked: boolean): void {
     if (pathBefore.current !== undefined && (pathBefore.current !== path || isFocusLost()))
       document.querySelector<HTMLElement>('main h1')?.focus({ preventScroll: true });
     pathBefore.current = path;
-    goToWanted();
+    goToWanted(route);
     const loading = new MutationObserver(() => {
-      goToWanted();
+      goToWanted(route);
       if (wanted === undefined) loading.disconnect();
     });
     loading.observe(document.body, { childList: true, subtree: true });

@@ -15,6 +15,8 @@ import { LastResults, Outputs, useOutputs } from './outputs.tsx';
 import {
   HistoryStart,
   Mark,
+  nameText,
+  pairText,
   Progress,
   Rows,
   search,
@@ -25,30 +27,31 @@ import {
   wordsOf,
 } from './parts.tsx';
 import { linkTo } from './route.ts';
-import { tagText } from './nodes.tsx';
 import type { ViewProps } from './services.tsx';
-import { checkTone } from './summaries.ts';
 import { useAnswer } from './use-answer.ts';
+import { useInstances } from './use-instances.ts';
+import type { Loaded } from './use-answer.ts';
+import type { ViewInstances } from './view-instances.ts';
 
 export function Node({ cluster, route }: ViewProps): JSX.Element {
   const [, name = ''] = route.path;
-  const node = cluster.nodes.get(name);
-  const own = cluster.nodeRecords.get(name);
+  const { node, tone } = cluster.nodes.get(name) ?? {};
+  const loaded = useInstances(cluster, { node: name });
+  const own = loaded.value?.nodeRecord(name);
   return (
     <>
       <div class="bar">
-        <h1 tabIndex={-1}>{name}</h1>
+        <h1 tabIndex={-1}>{nameText(name)}</h1>
         {node !== undefined && (
           <p class="sum">
-            <Mark is={node.status} like={checkTone(node, own)} /> since{' '}
-            <Since node={node} now={cluster.now()} />, {node.address}{' '}
-            <Tags tags={node.tags.map(tagText)} />
+            <Mark is={node.status} like={tone} /> since <Since node={node} now={cluster.now()} />,{' '}
+            {node.address} <Tags tags={node.tags.map(pairText)} />
           </p>
         )}
       </div>
       <Why name={name} cluster={cluster} />
       {own !== undefined && <NodeChecks own={own} />}
-      {node !== undefined && <NodeServices name={name} route={route} cluster={cluster} />}
+      {node !== undefined && <NodeServices name={name} route={route} loaded={loaded} />}
     </>
   );
 }
@@ -73,8 +76,13 @@ function NodeOutputs({ own }: { readonly own: ShownInstance }): JSX.Element {
   return <Outputs instance={own} loaded={useOutputs(own)} />;
 }
 
-function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.Element {
-  const all = cluster.instancesOn(name);
+interface NodeServicesProps extends Pick<ViewProps, 'route'> {
+  readonly name: string;
+  readonly loaded: Loaded<ViewInstances>;
+}
+
+function NodeServices({ name, route, loaded }: NodeServicesProps): JSX.Element {
+  const all = loaded.value?.all ?? [];
   const found = search(all, wordsOf(route), (one) =>
     [instanceStatusOf(one), one.service, one.id, one.address, problemOf(one)].join(' '),
   );
@@ -84,32 +92,35 @@ function NodeServices({ name, cluster, route }: OfNodeProps & ViewProps): JSX.El
         <h2>Services</h2>
         <Search route={route} label="Search by name, address or status" />
       </div>
-      <Rows
-        route={route}
-        items={found.toSorted(worstInstanceFirst)}
-        columns={['Status', 'Service', 'Address', 'Trouble']}
-        caption={`Services of ${name}`}
-        none={all.length === 0 ? 'It offers no service.' : 'No service matches the search.'}
-        row={(instance) => (
-          <tr key={`${instance.service} ${placeOf(instance)}`}>
-            <td class="status">
-              <InstanceMark instance={instance} />
-            </td>
-            <th scope="row">
-              <a href={linkTo(['services', instance.service])}>{instance.service}</a>
-              {instance.id !== instance.service && <span class="also"> {instance.id}</span>}
-            </th>
-            <td class="address">{instance.address}</td>
-            <td class="trouble">{problemOf(instance)}</td>
-          </tr>
-        )}
-      />
+      <Progress loaded={loaded} of="the services" />
+      {loaded.value && (
+        <Rows
+          route={route}
+          items={found.toSorted(worstInstanceFirst)}
+          columns={['Status', 'Service', 'Address', 'Trouble']}
+          caption={`Services of ${name}`}
+          none={all.length === 0 ? 'It offers no service.' : 'No service matches the search.'}
+          row={(instance) => (
+            <tr key={`${instance.service} ${placeOf(instance)}`}>
+              <td class="status">
+                <InstanceMark instance={instance} />
+              </td>
+              <th scope="row">
+                <a href={linkTo(['services', instance.service])}>{instance.service}</a>
+                {instance.id !== instance.service && <span class="also"> {instance.id}</span>}
+              </th>
+              <td class="address">{instance.address}</td>
+              <td class="trouble">{problemOf(instance)}</td>
+            </tr>
+          )}
+        />
+      )}
     </>
   );
 }
 
 function Why({ name, cluster }: OfNodeProps): JSX.Element {
-  const node = cluster.nodes.get(name);
+  const node = cluster.member(name);
   const latest = cluster.steps.findLast((step) => step.name === name)?.index;
   const loaded = useAnswer<ShownReasons>('why', { node: name }, 0, `${cluster.gaps} ${latest}`);
   const progress = <Progress loaded={loaded} of="the reasons" />;

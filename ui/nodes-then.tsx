@@ -3,21 +3,24 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 
-import type { NodeThen, ShownThen } from '../src/ports/ui/protocol.ts';
+import type { ShownNode, ShownThen } from '../src/ports/ui/protocol.ts';
 import {
   countText,
   HistoryStart,
   Mark,
+  NodeLink,
+  pairText,
   Progress,
   Rows,
   search,
   Search,
   Since,
   sinceText,
+  Tags,
   When,
   wordsOf,
 } from './parts.tsx';
-import { linkTo, linkWith } from './route.ts';
+import { linkWith } from './route.ts';
 import type { PageRoute } from './route.ts';
 import type { ViewProps } from './services.tsx';
 import { worstNodeFirst } from './summaries.ts';
@@ -43,7 +46,7 @@ export function NodesThen({ cluster, route, at }: ThenProps): JSX.Element {
         <Neighbour route={route} at={value?.previous} text="Previous change" />
         <Neighbour route={route} at={value?.next} text="Next change" />
         <a href={linkWith(route, 'at', '')}>Now</a>
-        <Search route={route} label="Search by name, address or status" />
+        <Search route={route} label="Search by name, address, tag or status" />
       </div>
       <Progress loaded={loaded} of="the nodes" />
       {value !== undefined && <Table cluster={cluster} route={route} at={at} then={value} />}
@@ -71,14 +74,15 @@ function Table({
     );
   }
   /** The node's present status, or `undefined` if it has had the same one ever since. */
-  const changeOf = ({ name, status }: NodeThen): string | undefined => {
-    const present = cluster.nodes.get(name);
+  const changeOf = ({ name, status }: ShownNode): string | undefined => {
+    const present = cluster.member(name);
     if (present?.status !== status) return present?.status ?? 'reaped';
     return present.since > at ? `${status} again` : undefined;
   };
   const found = search(nodes, wordsOf(route), (node) => {
-    const { status, name, address } = node;
-    return [status, name, address, sinceText(node, now), changeOf(node) ?? 'same'].join(' ');
+    const { status, name, address, tags } = node;
+    const change = changeOf(node) ?? 'same';
+    return [status, name, address, sinceText(node, now), change, ...tags.map(pairText)].join(' ');
   });
   const changed = nodes.filter((node) => changeOf(node) !== undefined).length;
   const known = new Set(nodes.map(({ name }) => name));
@@ -93,36 +97,47 @@ function Table({
       <Rows
         route={route}
         items={found.toSorted((a, b) => worstNodeFirst({ node: a }, { node: b }, at))}
-        columns={['Status', 'Node', 'Address', 'Since', 'Now']}
+        columns={['Status', 'Node', 'Address', 'Since', 'Now', 'Tags']}
         caption="Nodes at that time, the worst first"
         none="No node matches the search."
-        row={(node) => {
-          const { name, address, status } = node;
-          const change = changeOf(node);
-          return (
-            <tr key={name}>
-              <td class="status">
-                <Mark is={status} />
-              </td>
-              <th scope="row">
-                <a href={linkTo(['nodes', name])}>{name}</a>
-              </th>
-              <td class="address">{address}</td>
-              <td class="since">
-                <Since node={node} now={now} />
-              </td>
-              <td class="now">
-                {change === undefined ? (
-                  <span class="also">same</span>
-                ) : (
-                  <Mark is={change} like={cluster.nodes.get(name)?.status} />
-                )}
-              </td>
-            </tr>
-          );
-        }}
+        row={(node) => (
+          <ThenRow key={node.name} node={node} change={changeOf(node)} cluster={cluster} />
+        )}
       />
     </>
+  );
+}
+
+interface ThenRowProps extends Pick<ViewProps, 'cluster'> {
+  readonly node: ShownNode;
+  readonly change: string | undefined;
+}
+
+function ThenRow({ node, change, cluster }: ThenRowProps): JSX.Element {
+  const { name, address, status, tags } = node;
+  return (
+    <tr>
+      <td class="status">
+        <Mark is={status} />
+      </td>
+      <th scope="row">
+        <NodeLink name={name} />
+      </th>
+      <td class="address">{address}</td>
+      <td class="since">
+        <Since node={node} now={cluster.now()} />
+      </td>
+      <td class="now">
+        {change === undefined ? (
+          <span class="also">same</span>
+        ) : (
+          <Mark is={change} like={cluster.member(name)?.status} />
+        )}
+      </td>
+      <td class="tags">
+        <Tags tags={tags.map(pairText).toSorted()} />
+      </td>
+    </tr>
   );
 }
 
@@ -151,30 +166,30 @@ interface TimeInputProps {
 /** A form that leads to the nodes at another time. It waits for Enter, because each digit already gives a time. */
 export function TimeInput({ route, at, label }: TimeInputProps): JSX.Element {
   const input = useRef<HTMLInputElement>(null);
+  // The input has no zone, and `valueAsNumber` takes its time as UTC.
   // With the attribute `value`, each update of the page would undo what the user has typed.
   useLayoutEffect(() => {
-    if (input.current !== null) input.current.value = localText(at);
+    if (input.current !== null) input.current.valueAsNumber = wholeSecond(at);
   }, [at]);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    const typed = Date.parse(input.current?.value ?? '');
+    const typed = input.current?.valueAsNumber ?? at;
     // Every view shows whole seconds, so a typed time includes all that happened within its second.
-    const isUnchanged = typed === Date.parse(localText(at));
+    const isUnchanged = typed === wholeSecond(at);
     location.hash = linkWith(route, 'at', String(isUnchanged ? at : typed + 999));
   };
   // Without `max`, the year takes six digits before the cursor moves on.
   return (
     <form class="time" onSubmit={submit}>
       <label>
-        {label} <input ref={input} type="datetime-local" step="1" max="9999-12-31T23:59" required />
+        {label} (UTC){' '}
+        <input ref={input} type="datetime-local" step="1" max="9999-12-31T23:59" required />
       </label>{' '}
       <button type="submit">Show</button>
     </form>
   );
 }
 
-/** Formats a time for a `datetime-local` input, in the user's time zone: `2026-01-31T14:03:00`. */
-function localText(at: number): string {
-  const date = new Date(at);
-  return new Date(at - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+function wholeSecond(at: number): number {
+  return Math.floor(at / 1_000) * 1_000;
 }

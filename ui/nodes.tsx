@@ -3,12 +3,24 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 
+import type { NodeSummary } from '../src/ports/ui/protocol.ts';
 import { NodesThen, TimeInput } from './nodes-then.tsx';
-import { Mark, Rows, search, Search, Since, sinceText, Tags, wordsOf } from './parts.tsx';
-import { linkTo } from './route.ts';
+import {
+  Mark,
+  NodeLink,
+  noMatchText,
+  pairText,
+  Rows,
+  search,
+  Search,
+  Since,
+  sinceText,
+  Tags,
+  wordsOf,
+} from './parts.tsx';
 import type { ViewProps } from './services.tsx';
 import { worstNodeFirst } from './summaries.ts';
-import type { NodeSummary } from './summaries.ts';
+import { dayText } from './time.ts';
 
 export function Nodes(props: ViewProps): JSX.Element {
   const at = Number(props.route.query.get('at')?.trim() || Number.NaN);
@@ -19,7 +31,7 @@ export function Nodes(props: ViewProps): JSX.Element {
 
 function NodesNow({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
-  const all = cluster.nodeSummaries();
+  const all = [...cluster.nodes.values()];
   const now = cluster.now();
   const found = search(all, words, ({ node, services, trouble }) => {
     const { status, name, address, tags } = node;
@@ -30,7 +42,7 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
       sinceText(node, now),
       services,
       trouble,
-      ...tags.map(tagText),
+      ...tags.map(pairText),
     ].join(' ');
   });
   const [openedAt] = useState(now);
@@ -46,15 +58,11 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
         items={found.toSorted((a, b) => worstNodeFirst(a, b, now))}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"
-        none="No node matches the search."
+        none={noMatchText('node', all)}
         row={(summary) => <NodeRow key={summary.node.name} summary={summary} now={now} />}
       />
     </>
   );
-}
-
-export function tagText([key, value]: readonly [string, string]): string {
-  return `${key}=${value}`;
 }
 
 interface NodeRowProps {
@@ -63,7 +71,7 @@ interface NodeRowProps {
 }
 
 function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
-  const today = new Date(now).toDateString();
+  const today = dayText(now);
   return useMemo(() => {
     const { node, services, trouble, tone } = summary;
     const { name, address, status, tags } = node;
@@ -73,7 +81,7 @@ function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
           <Mark is={status} like={tone} />
         </td>
         <th scope="row">
-          <a href={linkTo(['nodes', name])}>{name}</a>
+          <NodeLink name={name} />
         </th>
         <td class="address">{address}</td>
         <td class="since">
@@ -82,7 +90,7 @@ function NodeRow({ summary, now }: NodeRowProps): JSX.Element {
         <td class="services">{services}</td>
         <td class="trouble">{trouble}</td>
         <td class="tags">
-          <Tags tags={tags.map(tagText).toSorted()} />
+          <Tags tags={tags.map(pairText).toSorted()} />
         </td>
       </tr>
     );

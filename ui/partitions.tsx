@@ -3,16 +3,23 @@
 import type { JSX } from 'preact';
 
 import { placeOf } from '../src/model/services/place.ts';
-import { countsText, troublesOf } from '../src/model/services/partition-status.ts';
+import {
+  countsText,
+  serverAwayReason,
+  troublesOf,
+} from '../src/model/services/partition-status.ts';
 import type {
   PartitionCounts,
   PartitionReport,
   PartitionServer,
   PartitionStatus,
 } from '../src/model/services/partition-status.ts';
-import { countText, Mark, Progress, Rows, search, wordsOf } from './parts.tsx';
-import { linkTo } from './route.ts';
+import type { ShownPartitions } from '../src/ports/ui/protocol.ts';
+import { roleOf, roles } from './partition-roles.ts';
+import type { Role } from './partition-roles.ts';
+import { countText, Mark, NodeLink, Progress, Rows, search, wordsOf } from './parts.tsx';
 import type { PageRoute } from './route.ts';
+import { dateText } from './time.ts';
 import { useAnswer } from './use-answer.ts';
 
 interface PartitionsProps {
@@ -25,8 +32,6 @@ interface PartitionsProps {
 /** `counts` is not enough: a freeze leaves it as it is. */
 const againMs = 2_000;
 
-/** What a server does with a partition. The first that applies is shown. */
-const roles = ['failing', 'leaving', 'holders', 'arriving', 'stored'] as const;
 const roleTexts = {
   failing: 'stuck',
   leaving: 'leaving',
@@ -39,7 +44,7 @@ const roleTexts = {
 const lacks = ['no-holder', 'under-replicated'] as const;
 
 export function Partitions({ service, counts, route }: PartitionsProps): JSX.Element {
-  const loaded = useAnswer<PartitionStatus | null>('partitions', { service }, againMs, counts);
+  const loaded = useAnswer<ShownPartitions | null>('partitions', { service }, againMs, counts);
   const { value, cause, error } = loaded;
   // The counts come with each change, and the rest takes a request.
   const isCurrent = cause === counts && error === undefined;
@@ -54,7 +59,7 @@ export function Partitions({ service, counts, route }: PartitionsProps): JSX.Ele
 }
 
 interface DetailsProps extends Pick<PartitionsProps, 'route'> {
-  readonly status: PartitionStatus;
+  readonly status: ShownPartitions;
   /** Whether the servers and partitions in `status` were read after the latest change. */
   readonly isCurrent: boolean;
 }
@@ -62,9 +67,8 @@ interface DetailsProps extends Pick<PartitionsProps, 'route'> {
 function Details({ status, isCurrent, route }: DetailsProps): JSX.Element {
   const words = wordsOf(route);
   const { service, count, copies, counts, servers, ignored } = status;
-  const troubles = troublesOf(status);
   const rows = [
-    ...(troubles.some(({ conditions }) => lackOf(conditions)) ? [null] : []),
+    ...(status.partitions.some(({ conditions }) => lackOf(conditions)) ? [null] : []),
     ...byNode(servers),
   ];
   return (
@@ -100,32 +104,49 @@ function Details({ status, isCurrent, route }: DetailsProps): JSX.Element {
         }
       />
       <Legend />
-      {troubles.length > 0 && (
-        <Rows
-          route={route}
-          items={search(troubles, words, ({ conditions, partitions, reason }) =>
-            [...conditions, partitions.join(', '), reason].join(' '),
-          )}
-          columns={['Status', 'Numbers', 'Reason']}
-          caption={`Partitions of ${service} that are not well, the worst first`}
-          none="No partition in trouble matches the search."
-          row={({ conditions, partitions, reason }) => (
-            <tr key={partitions[0]}>
-              <td class="status">
-                {conditions.map((condition) => (
-                  <div key={condition}>
-                    <Mark is={condition} />
-                  </div>
-                ))}
-              </td>
-              <th scope="row">{partitions.join(', ')}</th>
-              <td class="trouble">{reason}</td>
-            </tr>
-          )}
-        />
-      )}
+      <Troubles status={status} route={route} />
     </>
   );
+}
+
+function Troubles({ status, route }: Omit<DetailsProps, 'isCurrent'>): JSX.Element | null {
+  const troubles = troublesOf(status).map((trouble) => ({
+    ...trouble,
+    reason: reasonText(trouble.reason, status),
+  }));
+  if (troubles.length === 0) return null;
+  return (
+    <Rows
+      route={route}
+      items={search(troubles, wordsOf(route), ({ conditions, partitions, reason }) =>
+        [...conditions, partitions.join(', '), reason].join(' '),
+      )}
+      columns={['Status', 'Numbers', 'Reason']}
+      caption={`Partitions of ${status.service} that are not well, the worst first`}
+      none="No partition in trouble matches the search."
+      row={({ conditions, partitions, reason }) => (
+        <tr key={partitions[0]}>
+          <td class="status">
+            {conditions.map((condition) => (
+              <div key={condition}>
+                <Mark is={condition} />
+              </div>
+            ))}
+          </td>
+          <th scope="row" data-label="Partitions">
+            {partitions.join(', ')}
+          </th>
+          <td class="trouble">{reason}</td>
+        </tr>
+      )}
+    />
+  );
+}
+
+/** The status cannot name a server that is no longer registered, but the agent's history can. */
+function reasonText(reason: string, { lastGone }: ShownPartitions): string {
+  if (reason !== serverAwayReason || lastGone === undefined) return reason;
+  return `${reason}: ${lastGone.node} went at ${dateText(lastGone.at)}, and has not come back`;
 }
 
 function Legend(): JSX.Element {
@@ -205,7 +226,7 @@ function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element 
     <tr>
       <th scope="row">Missing</th>
       <td colSpan={2}>{text}</td>
-      <td class="lack">
+      <td class="strip">
         <svg
           viewBox={`0 0 ${status.count} 4`}
           preserveAspectRatio="none"
@@ -229,17 +250,19 @@ function ServerRow({ server, status, isCurrent }: ServerRowProps): JSX.Element {
   const { node, state } = server;
   const holds = holdsText(server);
   const cellOf = (report: PartitionReport): JSX.Element | undefined => {
-    const role = roles.find((one) => report[one].includes(node));
+    const role = roleOf(node, report);
     return role && <Cell key={report.partition} role={role} at={report.partition} />;
   };
   return (
     <tr>
       <th scope="row">
-        <a href={linkTo(['nodes', node])}>{node}</a>
+        <NodeLink name={node} />
         {state !== 'serving' && <span class="also"> {state}</span>}
       </th>
-      <td>{holds}</td>
-      <td>{canStopText(server, isCurrent)}</td>
+      <td data-label="Holds">{holds}</td>
+      <td data-label="Can stop" class="can-stop">
+        {canStopText(server, isCurrent)}
+      </td>
       <td class="strip">
         <svg
           viewBox={`0 0 ${status.count} 4`}
@@ -263,7 +286,7 @@ const shapes = {
   stored: { y: 3, height: 1 },
 };
 
-function Cell({ role, at }: { role: (typeof roles)[number]; at: number }): JSX.Element {
+function Cell({ role, at }: { role: Role; at: number }): JSX.Element {
   return (
     <rect class={role} x={at} width={0.85} {...shapes[role]}>
       <title>{`${at}: ${roleTexts[role]}`}</title>

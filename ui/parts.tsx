@@ -2,9 +2,11 @@
 
 import type { ComponentChildren, JSX } from 'preact';
 
-import type { NodeThen } from '../src/ports/ui/protocol.ts';
+import type { ShownNode } from '../src/ports/ui/protocol.ts';
 import { replaceQuery } from './navigation.ts';
+import { linkTo } from './route.ts';
 import type { PageRoute } from './route.ts';
+import { whenText } from './time.ts';
 import type { Loaded } from './use-answer.ts';
 
 /** The colour and symbol of each status. The symbols are for users who cannot tell the colours apart. */
@@ -58,6 +60,16 @@ export function search<T>(
     const text = textOf(item).toLowerCase();
     return words.every((word) => text.includes(word));
   });
+}
+
+/** Says that no summary matches, and what the search could not read: a summary counts its further problems as `3 more`. */
+export function noMatchText(
+  kind: string,
+  summaries: readonly { readonly trouble: string }[],
+): string {
+  const isAnyCut = summaries.some(({ trouble }) => /; \d+ more/.test(trouble));
+  const scope = isAnyCut ? ` It reads only the two worst problems of each ${kind}.` : '';
+  return `No ${kind} matches the search.${scope}`;
 }
 
 interface SearchProps {
@@ -122,7 +134,7 @@ interface RowsProps<T> {
   readonly columns: readonly string[];
   readonly caption: string;
   /** Shown instead of an empty table. */
-  readonly none: string;
+  readonly none: ComponentChildren;
   readonly row: (item: T) => ComponentChildren;
 }
 
@@ -187,6 +199,19 @@ export function HistoryStart({
   );
 }
 
+export function NodeLink({ name }: { readonly name: string }): JSX.Element {
+  return <a href={linkTo(['nodes', name])}>{nameText(name)}</a>;
+}
+
+/** Puts a name in quotes if it has no visible character. A link with that name would have no width. */
+export function nameText(name: string): string {
+  return /^[\s\p{C}]*$/u.test(name) ? `“${name}”` : name;
+}
+
+export function pairText([key, value]: readonly [string, string]): string {
+  return `${key}=${value}`;
+}
+
 export function Tags({ tags }: { readonly tags: readonly string[] }): JSX.Element {
   return (
     <>
@@ -199,11 +224,11 @@ export function Tags({ tags }: { readonly tags: readonly string[] }): JSX.Elemen
   );
 }
 
-/** Shows a time in the user's time zone, with the date if it is not today. */
+/** Shows a time in UTC. Its tooltip has the user's local time. */
 export function When({ at, now }: { readonly at: number; readonly now: number }): JSX.Element {
   const date = new Date(at);
   return (
-    <time dateTime={date.toISOString()} title={date.toISOString()}>
+    <time dateTime={date.toISOString()} title={date.toString()}>
       {whenText(at, now)}
     </time>
   );
@@ -214,7 +239,7 @@ export function Since({
   node,
   now,
 }: {
-  readonly node: NodeThen;
+  readonly node: ShownNode;
   readonly now: number;
 }): JSX.Element {
   return (
@@ -226,36 +251,12 @@ export function Since({
 }
 
 /** The text that {@link Since} shows. */
-export function sinceText(node: NodeThen, now: number): string {
+export function sinceText(node: ShownNode, now: number): string {
   return whenText(node.since, now) + earlierText(node);
 }
 
-function earlierText({ isFirstSight }: NodeThen): string {
+function earlierText({ isFirstSight }: ShownNode): string {
   return isFirstSight ? ' or earlier' : '';
-}
-
-/** The text that {@link When} shows. */
-export function whenText(at: number, now: number): string {
-  const date = new Date(at);
-  const isToday = date.toDateString() === new Date(now).toDateString();
-  return isToday ? timeOfDay(date) : dateText(at);
-}
-
-/** Formats a time as `31 Jan 14:03:12`. */
-export function dateText(at: number): string {
-  const date = new Date(at);
-  return `${dayText(date)} ${timeOfDay(date)}`;
-}
-
-/** Formats a day as `31 Jan`. Avoids `Intl`, which takes longer to load than the page takes to render. */
-function dayText(date: Date): string {
-  const [, month = '', day = ''] = date.toDateString().split(' ');
-  return `${Number(day)} ${month}`;
-}
-
-/** Formats a time as `14:03:12`. */
-function timeOfDay(date: Date): string {
-  return date.toTimeString().slice(0, 8);
 }
 
 /** Formats a number as `12,345`. */

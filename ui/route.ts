@@ -27,6 +27,10 @@ export function linkWith({ path, query }: PageRoute, name: string, value: string
   return linkTo(path, changed);
 }
 
+export function isSameRoute(a: PageRoute, b: PageRoute): boolean {
+  return linkTo(a.path) === linkTo(b.path) && a.query.toString() === b.query.toString();
+}
+
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part);

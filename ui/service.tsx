@@ -3,26 +3,62 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+import { withoutLongGone } from '../src/model/members/long-gone.ts';
 import { placeOf } from '../src/model/services/place.ts';
 import { nameKey } from '../src/model/services/service.ts';
 import { instanceStatusOf, worstInstanceFirst } from '../src/model/services/service-summary.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
-import type { ShownCluster } from './cluster.ts';
+import { Asking, useCallers } from './callers.tsx';
 import { checkedOf, InstanceRows, isOpenAtFirst, rowText } from './instance-rows.tsx';
 import type { Answers } from './instance-rows.tsx';
 import { useOutputs } from './outputs.tsx';
 import { Partitions } from './partitions.tsx';
-import { countText, More, Rows, rowsOf, search, Search, wordsOf } from './parts.tsx';
+import { countText, More, Progress, Rows, rowsOf, search, Search, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import { usableText } from './services.tsx';
 import type { ViewProps } from './services.tsx';
+import { useInstances } from './use-instances.ts';
+import type { ViewInstances } from './view-instances.ts';
 
 export function Service({ cluster, route }: ViewProps): JSX.Element {
   const [, service = ''] = route.path;
+  const summary = cluster.services.get(nameKey(service));
+  const loaded = useInstances(cluster, { service });
+  const all = loaded.value?.all ?? [];
+  const longGone = all.length - withoutLongGone(all).length;
+  return (
+    <>
+      <div class="bar">
+        <h1 tabIndex={-1}>{service}</h1>
+        {summary !== undefined && (
+          <p class="sum">
+            {usableText(summary)} instances usable
+            {longGone > 0 && `, not counting ${countText(longGone)} whose node failed long ago`}
+          </p>
+        )}
+        <a href={linkTo(['history'], { service })}>What happened to it</a>
+        <Asking cluster={cluster} />
+        <Search route={route} label="Search by node, tag or status" />
+      </div>
+      <Progress loaded={loaded} of="the instances" />
+      {loaded.value && <Instances cluster={cluster} route={route} instances={loaded.value} />}
+      {summary?.partitions && (
+        <Partitions service={service} counts={summary.partitions} route={route} />
+      )}
+    </>
+  );
+}
+
+interface InstancesProps extends ViewProps {
+  readonly instances: ViewInstances;
+}
+
+function Instances({ cluster, route, instances }: InstancesProps): JSX.Element {
+  const [, service = ''] = route.path;
   const words = wordsOf(route);
-  const all = cluster.instancesOf(service).toSorted(worstInstanceFirst);
-  const summary = cluster.services().find((one) => nameKey(one.service) === nameKey(service));
-  const counts = cluster.partitions.get(nameKey(service));
+  const all = instances.all.toSorted(worstInstanceFirst);
+  const loadedCallers = useCallers(service, all);
+  const sources = { cluster, instances, callers: loadedCallers.value };
   const [answers, setAnswers] = useState<Answers>(new Map());
   // The rows that the user has expanded or collapsed.
   const [choices, setChoices] = useState<ReadonlyMap<string, boolean>>(new Map());
@@ -32,30 +68,18 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const unhealthy = all.filter(isUnhealthy);
   const searched = new Set(unhealthy.slice(0, rowsOf(route)));
   const found = search(all, words, (one) =>
-    rowText(one, cluster, searched.has(one) ? answers : undefined),
+    rowText(one, sources, searched.has(one) ? answers : undefined),
   );
   const shown = found.slice(0, rowsOf(route)).filter((one) => isUnhealthy(one) || isOpen(one));
   const unread = unhealthy.filter(
     (one) =>
       !searched.has(one) ||
-      checkedOf(one, cluster).some((part) => answers.get(placeOf(part))?.value === undefined),
+      checkedOf(one, instances).some((part) => answers.get(placeOf(part))?.value === undefined),
   ).length;
   const scope = all.every(isUnhealthy) ? '' : ' It reads only the outputs of troubled instances.';
   const noMatch = unread === 0 ? `No instance matches the search.${scope}` : '';
   return (
     <>
-      <div class="bar">
-        <h1 tabIndex={-1}>{service}</h1>
-        {summary !== undefined && (
-          <p class="sum">
-            {usableText(summary)} instances usable
-            {all.length > summary.total &&
-              `, not counting ${countText(all.length - summary.total)} whose node failed long ago`}
-          </p>
-        )}
-        <a href={linkTo(['history'], { service })}>What happened to it</a>
-        <Search route={route} label="Search by node, tag or status" />
-      </div>
       <Rows
         route={route}
         items={found}
@@ -66,7 +90,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
           <InstanceRows
             key={placeOf(instance)}
             instance={instance}
-            cluster={cluster}
+            {...sources}
             answers={answers}
             isOpen={isOpen(instance)}
             choose={(choice) =>
@@ -75,6 +99,9 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
           />
         )}
       />
+      {all.some(({ avoidance }) => avoidance) && (
+        <Progress loaded={loadedCallers} of="the callers" />
+      )}
       {words.length > 0 && unread > 0 && (
         <p class="none">
           The search lacks the outputs of {countText(unread)} of {countText(unhealthy.length)}{' '}
@@ -83,8 +110,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
       )}
       {/* A long table has its own button, which also lets the search read more. */}
       {found.length <= rowsOf(route) && <More route={route} total={unhealthy.length} />}
-      {counts !== undefined && <Partitions service={service} counts={counts} route={route} />}
-      {askedFor([...searched, ...shown], cluster).map((one) => (
+      {askedFor([...searched, ...shown], instances).map((one) => (
         <Asker key={placeOf(one)} instance={one} setAnswers={setAnswers} />
       ))}
     </>
@@ -96,13 +122,13 @@ function isUnhealthy(instance: ShownInstance): boolean {
   return !['passing', 'failed'].includes(instanceStatusOf(instance));
 }
 
-/** The records whose outputs the rows of these instances show, each once. A failed node cannot be asked. */
+/** The records whose outputs these rows show, each once. A failed node cannot be asked. */
 function askedFor(
-  instances: readonly ShownInstance[],
-  cluster: ShownCluster,
+  rows: readonly ShownInstance[],
+  instances: ViewInstances,
 ): readonly ShownInstance[] {
-  const live = instances.filter(({ nodeStatus }) => nodeStatus !== 'failed');
-  return [...new Set(live.flatMap((one) => checkedOf(one, cluster)))];
+  const live = rows.filter(({ nodeStatus }) => nodeStatus !== 'failed');
+  return [...new Set(live.flatMap((one) => checkedOf(one, instances)))];
 }
 
 interface AskerProps {

@@ -4,11 +4,12 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { byCondition } from '../src/model/services/service-summary.ts';
+import type { ServiceOverview } from '../src/ports/ui/protocol.ts';
+import { Asking } from './callers.tsx';
 import type { ShownCluster } from './cluster.ts';
-import { countText, Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
+import { countText, Mark, noMatchText, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { PageRoute } from './route.ts';
-import type { ServiceOverview } from './summaries.ts';
 
 export interface ViewProps {
   readonly cluster: ShownCluster;
@@ -17,7 +18,7 @@ export interface ViewProps {
 
 export function Services({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
-  const all = cluster.services();
+  const all = [...cluster.services.values()];
   const found = search(all, words, (one) =>
     [one.level, one.service, usableText(one), one.trouble, ...one.tags].join(' '),
   );
@@ -25,6 +26,7 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
     <>
       <div class="bar">
         <h1 tabIndex={-1}>Services</h1>
+        <Asking cluster={cluster} />
         <Search route={route} label="Search by name, tag or status" />
       </div>
       <Rows
@@ -32,9 +34,22 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
         items={found.toSorted(byCondition)}
         columns={['Status', 'Service', 'Usable', 'Trouble', 'Tags']}
         caption="Services, the worst first"
-        none={all.length === 0 ? 'No service is registered.' : 'No service matches the search.'}
+        none={all.length === 0 ? <NoServices cluster={cluster} /> : noMatchText('service', all)}
         row={(summary) => <ServiceRow key={summary.service} summary={summary} />}
       />
+    </>
+  );
+}
+
+function NoServices({ cluster }: Pick<ViewProps, 'cluster'>): JSX.Element {
+  const { size } = cluster.nodes;
+  return (
+    <>
+      No service is registered.{' '}
+      <a href={linkTo(['nodes'])}>
+        See the {size === 1 ? 'node' : `${countText(size)} nodes`} of this cluster
+      </a>
+      .
     </>
   );
 }

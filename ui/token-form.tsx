@@ -3,8 +3,8 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 
-import { setToken } from './connection.ts';
 import type { ConnectionState } from './connection.ts';
+import { setToken } from './requests.ts';
 
 interface TokenFormProps {
   readonly state: ConnectionState;

@@ -2,7 +2,8 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 
-import { ask, hiddenMs, pause, reasonOf } from './connection.ts';
+import { hiddenMs, pause } from './connection.ts';
+import { ask, reasonOf } from './requests.ts';
 
 export interface Loaded<T> {
   /** The latest response, or `undefined` before the first. */

@@ -83,7 +83,7 @@ async function page(scene: Scene): Promise<Costs> {
   const nextInstances = async (): Promise<void> => {
     while (JSON.parse((await lines.next()).value as string).instances.length === 0);
   };
-  await nextInstances();
+  await lines.next();
   return changeCost(scene, nextInstances).finally(() => input.destroy());
 }
 

@@ -35,14 +35,21 @@ export interface ServiceCondition {
 /** Maximum number of instances that a summary lists with their problems. */
 const namedMax = 2;
 
-/** Summarises the health of a service. `usable` is the number of instances that `resolve` returns. */
+/**
+ * Summarises the health of a service. `usable` is the number of instances that `resolve` returns. `unlisted` is the
+ * number of further instances, which are known to have no problem.
+ */
 export function conditionOf(
   service: string,
   listed: readonly Summarised[],
   usable: number,
+  unlisted = 0,
 ): ServiceCondition {
-  const instances = withoutLongGone(listed);
-  const total = instances.length;
+  const instances =
+    unlisted === 0
+      ? withoutLongGone(listed)
+      : listed.filter(({ isLongGone }) => isLongGone !== true);
+  const total = instances.length + unlisted;
   const trouble = problemsText(instances, ({ node }) => node);
   const level = levelOf(usable, total, trouble);
   const isPlanned = trouble !== '' && instances.every(hasNoFault);

@@ -5,11 +5,14 @@ import { Timeline } from '../../journal/timeline.ts';
 import { withoutHealthText } from '../../model/checks/health-text.ts';
 import type { OutputsResponse } from '../../model/services/status-history.ts';
 import { serviceStepsMax } from '../../model/services/service-step.ts';
+import type { LiveFeed } from './live-feed.ts';
 import { Places } from './places.ts';
 import { historyMax } from './protocol.ts';
 import type {
-  NodeThen,
+  InstanceScope,
   ShownHistory,
+  ShownNode,
+  ShownPartitions,
   ShownReasons,
   ShownServiceHistory,
   ShownThen,
@@ -20,20 +23,27 @@ import type { UiSources } from './ui-sources.ts';
 type DataRoute = (query: URLSearchParams, isStranger: boolean) => Promise<unknown>;
 
 /** The routes, by their path below `data/`. If a route throws, the response is 400 with the error's message. */
-export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
+export function dataRoutes(
+  sources: UiSources,
+  feed: Pick<LiveFeed, 'instancesIn' | 'avoidedIn'>,
+): ReadonlyMap<string, DataRoute> {
   const places = new Places(sources);
   return new Map<string, DataRoute>([
+    ['instances', async (query) => feed.instancesIn(scopeOf(query))],
+    ['callers', async (query) => feed.avoidedIn(query.get('service') ?? '')],
     ['outputs', (query, isStranger) => outputsOf(query, isStranger, sources)],
     ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
     ['steps', async (query) => historyOf(query.get('node'), sources)],
     ['changes', async (query) => serviceHistoryOf(query, sources)],
     ['then', async (query) => clusterAt(Number(query.get('time')), sources)],
-    [
-      'partitions',
-      async (query) => sources.registry.partitionStatus(query.get('service') ?? '') ?? null,
-    ],
+    ['partitions', async (query) => partitionsOf(query.get('service') ?? '', sources)],
     ['places', () => places.read()],
   ]);
+}
+
+function scopeOf(query: URLSearchParams): InstanceScope {
+  const node = query.get('node');
+  return node === null ? { service: query.get('service') ?? '' } : { node };
 }
 
 async function outputsOf(
@@ -46,6 +56,11 @@ async function outputsOf(
   if (!isStranger) return answer;
   const outputs = answer.outputs.map((check) => ({ ...check, output: withoutHealthText(check) }));
   return { ...answer, outputs };
+}
+
+function partitionsOf(service: string, { registry }: UiSources): ShownPartitions | null {
+  const status = registry.partitionStatus(service);
+  return status === undefined ? null : { ...status, lastGone: registry.history.lastGone(service) };
 }
 
 function reasonsFor(name: string, { node }: UiSources): ShownReasons {
@@ -75,7 +90,9 @@ function historyOf(name: string | null, { node }: UiSources): ShownHistory {
 
 function serviceHistoryOf(query: URLSearchParams, { registry }: UiSources): ShownServiceHistory {
   const [service, node] = [query.get('service') ?? undefined, query.get('node') ?? undefined];
-  const steps = registry.history.timeline({ service, node, max: serviceStepsMax }).read();
+  const steps = registry.history
+    .timeline({ service, node, max: serviceStepsMax, withNames: true })
+    .read();
   const isCut = steps.length === serviceStepsMax;
   return { steps, beginsAt: isCut ? steps[0]?.at : registry.history.beginsAt };
 }
@@ -92,15 +109,12 @@ function clusterAt(time: number, sources: UiSources): ShownThen {
   };
 }
 
-function nodesAt(time: number, { node }: UiSources): readonly NodeThen[] {
-  const { base, entries } = node.journal;
+function nodesAt(time: number, { node }: UiSources): readonly ShownNode[] {
+  const { base, baseStarts = new Map(), entries } = node.journal;
   const since = () => entries.filter(({ fact }) => fact.at <= time);
-  const timeline = new Timeline({ base, since }, node.name);
+  const timeline = new Timeline({ base, baseStarts, since }, node.name);
   timeline.read(0);
-  return [...node.at(time).values()].map((member) => {
-    const { tags: _tags, ...shown } = toShownNode(member, timeline);
-    return shown;
-  });
+  return [...node.at(time).values()].map((member) => toShownNode(member, timeline));
 }
 
 function journalStart(node: UiSources['node']): number {

@@ -4,13 +4,15 @@ import type { ServerResponse } from 'node:http';
 
 import { auditTime, interval, merge, Subscription, tap } from 'rxjs';
 
+import type { AvoidedInstance } from '../../model/services/avoidance.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { Pacer } from '../../system/tasks/pacer.ts';
 import { LivePage } from './live-page.ts';
 import { Picture } from './picture.ts';
 import type { PictureSources } from './picture.ts';
 import { beatMs } from './protocol.ts';
-import type { LiveMessage } from './protocol.ts';
+import type { InstanceScope, LiveMessage, ShownInstance } from './protocol.ts';
+import { listedIn, toShownInstance } from './shown.ts';
 import type { UiSources } from './ui-sources.ts';
 
 /** How long changes are collected before they are sent to the browsers in one message. */
@@ -42,6 +44,16 @@ export class LiveFeed {
     });
   }
 
+  /** The instances of a view. They have no avoidances while no page is open, because nobody asks the callers then. */
+  instancesIn(scope: InstanceScope): readonly ShownInstance[] {
+    const listed = listedIn(scope, this.#sources.registry);
+    return (this.#picture?.judged(listed) ?? listed).map(toShownInstance);
+  }
+
+  avoidedIn(service: string): readonly AvoidedInstance[] {
+    return this.#picture?.avoidedIn(service) ?? [];
+  }
+
   close(): void {
     this.#stop();
     for (const page of this.#pages) page.end();
@@ -56,10 +68,15 @@ export class LiveFeed {
       registry.freeze$,
       registry.callers.avoided$.pipe(tap((avoided) => picture.setAvoided(avoided))),
     );
-    const due$ = merge(changed$.pipe(auditTime(gatherMs)), interval(beatMs));
     const pacer = new Pacer();
     const emit = (): void => this.#emit(picture.changes());
-    this.#subscription = due$.subscribe(() => pacer.run(picture.touchedSize, emit));
+    const emitPaced = (): void => pacer.run(picture.touchedSize, emit);
+    this.#subscription = changed$.pipe(auditTime(gatherMs)).subscribe(emitPaced);
+    // A beat must not wait for the pacer, or the page would take a busy cluster for a silent agent.
+    const beats = interval(beatMs).subscribe(() => {
+      if (!pacer.flush()) emit();
+    });
+    this.#subscription.add(beats);
     this.#subscription.add(() => pacer.cancel());
     return picture;
   }

@@ -4,7 +4,8 @@ import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/members/member.ts';
 import type { Avoidance } from '../../model/services/avoidance.ts';
 import type { ServiceStep } from '../../model/services/service-step.ts';
-import type { PartitionCounts } from '../../model/services/partition-status.ts';
+import type { ServiceCondition } from '../../model/services/service-summary.ts';
+import type { PartitionCounts, PartitionStatus } from '../../model/services/partition-status.ts';
 import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/services/service.ts';
 
 /** Key-value pairs. An object would be unsafe, because keys come from the network and may be `__proto__`. */
@@ -19,6 +20,26 @@ export interface ShownNode {
   /** Whether `since` is only the time at which the agent learned of the node, as after the agent's restart. */
   readonly isFirstSight: boolean;
   readonly tags: Pairs;
+}
+
+/** A node's row in the list of nodes. */
+export interface NodeSummary {
+  readonly node: ShownNode;
+  readonly services: number;
+  /** Describes the problems of the node or its services. Empty if there are none. */
+  readonly trouble: string;
+  /** The number of its instances that are critical although they should be serving. */
+  readonly critical: number;
+  /** Whether it has a problem that is not planned maintenance or a drain. */
+  readonly hasFault: boolean;
+  /** The status of its own checks, if it is alive and one of them fails. */
+  readonly tone: 'warning' | 'critical' | undefined;
+}
+
+/** A service's row in the list of services. */
+export interface ServiceOverview extends ServiceCondition {
+  readonly tags: readonly string[];
+  readonly partitions: PartitionCounts | undefined;
 }
 
 export interface ShownInstance {
@@ -49,8 +70,8 @@ export interface ShownInstance {
 /** Identifies an instance. */
 export type InstanceKey = readonly [service: string, node: string, id: string];
 
-/** A service by its lower-case name, and the state of its partitions; `null` if it has none any more. */
-export type ShownPartitions = readonly [service: string, counts: PartitionCounts | null];
+/** Selects the instances of a view: those of one service, or those on one node. */
+export type InstanceScope = { readonly service: string } | { readonly node: string };
 
 /** One entry of the history: a sentence about what happened to a node. */
 export interface ShownStep {
@@ -63,7 +84,10 @@ export interface ShownStep {
   readonly text: string;
 }
 
-/** A message with the full state of the cluster. It is sent first, and again after the client has fallen behind. */
+/**
+ * A summary of each node and each service. It is sent first, and again after the client has fallen behind. It has no
+ * instances, because those of a large fleet take many megabytes. A view fetches its own, and applies the changes to them.
+ */
 export interface AllMessage {
   readonly kind: 'all';
   readonly now: number;
@@ -72,15 +96,16 @@ export interface AllMessage {
   /** The release of Folkmoot that this node runs. */
   readonly release: string;
   readonly datacenter: string;
-  readonly nodes: readonly ShownNode[];
-  readonly instances: readonly ShownInstance[];
-  readonly partitions: readonly ShownPartitions[];
+  readonly nodes: readonly NodeSummary[];
+  readonly services: readonly ServiceOverview[];
   /** The latest history entries, oldest first. */
   readonly steps: readonly ShownStep[];
   /** The reason for the registry's freeze, or `''`. A frozen registry keeps the services of failed nodes. */
   readonly freeze: string;
   /** Set until the callers have had the time to answer. Until then, no instance has an `avoidance`. */
   readonly isAsking: boolean;
+  /** Says that the callers avoid more instances than they could name, or is `''`. */
+  readonly unlisted: string;
 }
 
 /**
@@ -90,14 +115,17 @@ export interface AllMessage {
 export interface ChangesMessage {
   readonly kind: 'changes';
   readonly now: number;
-  readonly nodes: readonly ShownNode[];
+  readonly nodes: readonly NodeSummary[];
   readonly goneNodes: readonly string[];
+  readonly services: readonly ServiceOverview[];
+  /** The lower-case names of the services that have lost their last instance. */
+  readonly goneServices: readonly string[];
   readonly instances: readonly ShownInstance[];
   readonly goneInstances: readonly InstanceKey[];
-  readonly partitions: readonly ShownPartitions[];
   readonly steps: readonly ShownStep[];
   readonly freeze: string;
   readonly isAsking: boolean;
+  readonly unlisted: string;
 }
 
 export type LiveMessage = AllMessage | ChangesMessage;
@@ -130,15 +158,17 @@ export interface ShownReasons extends FromJournal {
   readonly remark: string;
 }
 
-/** A node as it was at an earlier time. */
-export type NodeThen = Omit<ShownNode, 'tags'>;
-
 /** The cluster at an earlier time. */
 export interface ShownThen extends FromJournal {
-  readonly nodes: readonly NodeThen[];
+  readonly nodes: readonly ShownNode[];
   /** The times of the nearest history entries before and after that time. */
   readonly previous: number | undefined;
   readonly next: number | undefined;
+}
+
+export interface ShownPartitions extends PartitionStatus {
+  /** The latest server that has gone and not come back. One that is away for a restart is not among `servers`. */
+  readonly lastGone: { readonly node: string; readonly at: number } | undefined;
 }
 
 /** The network coordinate of a node. */

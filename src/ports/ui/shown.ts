@@ -5,11 +5,13 @@ import type { Timeline } from '../../journal/timeline.ts';
 import { formatAddress } from '../../model/addresses/address.ts';
 import { endpointOf } from '../../model/addresses/endpoint.ts';
 import type { Member } from '../../model/members/member.ts';
-import type { Avoidance } from '../../model/services/avoidance.ts';
 import { partitionsMetaKey } from '../../model/services/partitions-meta.ts';
+import { nodeRecordService } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
-import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { InstanceKey, InstanceScope, ShownInstance, ShownNode } from './protocol.ts';
+import type { JudgedInstance } from './summaries.ts';
 
 export function toShownNode(member: Member, timeline: Timeline): ShownNode {
   const { name, ip, port, status, tags } = member;
@@ -24,11 +26,8 @@ export function toShownNode(member: Member, timeline: Timeline): ShownNode {
   };
 }
 
-export function toShownInstance(
-  instance: ServiceInstance,
-  avoidance: Avoidance | undefined,
-): ShownInstance {
-  const { service, id, node, tags, meta, zone, mode, status } = instance;
+export function toShownInstance(instance: JudgedInstance): ShownInstance {
+  const { service, id, node, tags, meta, zone, mode, status, avoidance } = instance;
   const { checks, nodeStatus, nodeHealth, maintenanceReason, nodeMaintenanceReason } = instance;
   const tagged = Object.entries(instance.taggedAddresses ?? {});
   return {
@@ -55,4 +54,17 @@ export function toShownInstance(
 
 export function instanceKeyOf({ service, node, id }: ServiceInstance): InstanceKey {
   return [service, node, id];
+}
+
+/** The instances of a view, with the record of its node, or the records whose checks can explain a service's status. */
+export function listedIn(
+  scope: InstanceScope,
+  registry: Pick<ServiceRegistry, 'listed' | 'offeredBy' | 'nodeRecord'>,
+): readonly ServiceInstance[] {
+  if ('node' in scope) {
+    const own = registry.nodeRecord(scope.node);
+    return [...registry.offeredBy(scope.node), ...(own === undefined ? [] : [own])];
+  }
+  const failing = registry.listed(nodeRecordService).filter(({ status }) => status !== 'passing');
+  return [...registry.listed(scope.service), ...failing];
 }

@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import { nodeRecordService } from '../../model/services/service.ts';
+import { nameKey, nodeRecordService } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { ServiceChanges } from '../view/service-index.ts';
 import { eventOf } from './instance-events.ts';
@@ -43,6 +43,18 @@ export class ServiceHistory {
   /** Returns a reader that words the events. Only readers pay for that. */
   timeline(options: TimelineOptions): ServiceTimeline {
     return new ServiceTimeline((index) => this.#from(index), options);
+  }
+
+  /** The latest event in which an instance of the service went, among the nodes that have had no event of it since. */
+  lastGone(service: string): Pick<InstanceEvent, 'node' | 'at'> | undefined {
+    const seenLater = new Set<string>();
+    for (let index = this.#count - 1; index >= this.#count - this.#ring.length; index -= 1) {
+      const { service: name, kind, node, at } = this.#eventAt(index);
+      if (nameKey(name) !== nameKey(service)) continue;
+      if (kind === 'went' && !seenLater.has(node)) return { node, at };
+      seenLater.add(node);
+    }
+    return undefined;
   }
 
   #record(services: ServiceChanges): void {

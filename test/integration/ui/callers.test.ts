@@ -17,6 +17,7 @@ import {
   openBehind,
   openBrowser,
 } from '../../support/browser/browser.ts';
+import { searchFor } from '../../support/browser/page-search.ts';
 import { runFolkmootSubcommand } from '../../support/commands/run-subcommand.ts';
 import { OrderedChild } from '../../support/processes/ordered-child.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
@@ -92,7 +93,16 @@ describe('a server that fails its callers, and passes its check', () => {
     await expectSeen(page, '1 warning', 'pricing', '2 of 2', `price-2: passing, but ${avoided}`);
     await page.click('a[href="#/services/pricing"]');
     await expectSeen(page, '2 of 2 instances usable', named, 'price-2', 'price-1');
+    await expectSeen(page, 'folkmoot maint -node=price-2 -service=pricing -enable', 'price-1');
+    await page.locator('summary').click();
+    await expectSeen(page, 'web-1 (failing), web-2 (failing), web-3 (failing)');
     await page.screenshot({ path: `${screenshots}/callers.png` });
+    await searchFor(page, 'nowhere');
+    await expectSeen(page, 'No instance matches');
+    // Only the full list has the reason behind a name.
+    await searchFor(page, 'web-3 (failing)');
+    await expectSeen(page, named);
+    await searchFor(page, '');
     await bad.order('answerWith', 200);
     await waitFor(async () => (await page.title()).startsWith('pricing'), { deadlineMs: 60_000 });
     await expectSeen(page, 'price-1', 'price-2');

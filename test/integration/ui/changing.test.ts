@@ -97,19 +97,49 @@ describe.skipIf(chromium === undefined)('the web page while the cluster changes'
     await expectView(`nodes?at=${before}`, '1 changed since then', 'b', 'alive again');
   });
 
-  it('counts an instance whose node failed long ago neither in the list nor in the service’s view', async () => {
+  it('says how many instances the service’s view leaves out of its count, because their node failed long ago', async () => {
     for (const id of ['new', 'old']) await registry.register('db', { id, port: 80 });
     // The agent says this of an instance ten minutes after its node has failed.
     await page.evaluateOnNewDocument(`{
       const { parse } = JSON;
+      Response.prototype.json = async function () { return JSON.parse(await this.text()); };
       const gone = { nodeStatus: 'failed', isUsable: false, isLongGone: true };
       JSON.parse = (text) => parse(text, (_, one) => (one?.id === 'old' ? { ...one, ...gone } : one));
     }`);
-    await expectView('services', 'passing', 'db', '1 of 1');
-    await expectView(
-      'services/db',
-      '1 of 1 instances usable, not counting 1 whose node failed long ago',
+    await expectView('services/db', 'instances usable, not counting 1 whose node failed long ago');
+  });
+
+  it('links to a node whose name is a space, and lets no name reverse its line', async () => {
+    await start(' ');
+    await start('b\u202Ec');
+    await expectView('nodes', '“ ”', 'b\uFFFDc');
+    await page.click('a[href="#/nodes/%20"]');
+    await expectSeen(page, '“ ”', 'Why it counts as alive');
+    await expectView('nodes/b%E2%80%AEc', 'b\uFFFDc', 'Why it counts as alive');
+    expect((await textOf(page)) + (await page.title())).not.toContain('\u202E');
+  });
+
+  it('names the server that is away, and keeps the partitions readable on a phone', async () => {
+    const idle = { acquire: () => undefined, sync: false, release: () => undefined } as const;
+    const servers = [];
+    for (const each of [registry, await createRegistry(await start('b'))]) {
+      servers.push(await each.register('log', { port: 80 }));
+      await each.partitions('log', { count: 4, copies: 2 }).own(idle);
+    }
+    await page.setViewport({ width: 375, height: 900 });
+    await expectView('services/log', 'all in place');
+    await servers[1]?.deregister();
+    await expectSeen(page, 'Missing', 'a server is away, or there are too few: b went at');
+    await page.screenshot({ path: `${screenshots}/partitions-375.png`, fullPage: true });
+    const strips = await page.$$eval('.partitions td svg', (all) =>
+      all.map((strip) => [strip.getBoundingClientRect().x, strip.getBoundingClientRect().width]),
     );
+    expect(strips).toEqual([
+      [12, 351],
+      [12, 351],
+    ]);
+    const label = `getComputedStyle(document.querySelector('.can-stop'), '::before').content`;
+    expect(await page.evaluate(label)).toContain('Can stop');
   });
 
   it('shows the present for an empty time', () => expectView('nodes?at=', 'Go to the time'));
@@ -183,7 +213,14 @@ describe.skipIf(chromium === undefined)('the web page while the cluster changes'
     await page.click('tbody a');
     await expectSeen(page, 'instances usable');
     await page.goBack();
-    expect(page.url()).toContain(`?q=${service}`);
+    expect(await page.evaluate('location.hash')).toContain(`?q=${service}`);
+    // Back also leaves an entry, and must not drop the end of its search.
+    await page.goForward();
+    await expectSeen(page, 'instances usable');
+    await page.type('input[type=search]', 'passing');
+    await page.goBack();
+    await page.goForward();
+    expect(await page.evaluate('location.hash')).toContain('?q=passing');
   });
 
   it('finds only passing instances by that word, and offers to read the outputs that a search lacks', async () => {

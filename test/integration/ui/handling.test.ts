@@ -3,7 +3,7 @@
 
 import { mkdir } from 'node:fs/promises';
 
-import type { Browser, Page } from 'puppeteer-core';
+import type { Browser, HTTPRequest, Page } from 'puppeteer-core';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createNode, formatAddress } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';
@@ -46,6 +46,7 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
     await mkdir(screenshots, { recursive: true });
     browser = await openBrowser('en_GB');
     page = await browser.newPage();
+    await page.emulateTimezone('Asia/Kolkata');
     for (const name of ['n1', 'n2', 'n3']) {
       const node = await createNode({
         name,
@@ -94,7 +95,7 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
         expect(await page.$eval('.latest a', ({ title }) => title)).toContain(`minute=${minute}`),
       );
       await page.keyboard.type('10\n');
-      await expectSeen(page, `Nodes at 31 Jan 20:${minute}:10`);
+      await expectSeen(page, `Nodes at 31 Jan 2024 20:${minute}:10 UTC`);
       expect(await page.evaluate('history.length')).toBe(entries + entriesAdded);
       expect(await page.evaluate('document.activeElement.tagName')).toBe(focus);
     }
@@ -126,6 +127,44 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
     expect(await page.evaluate('scrollY')).toBe(position);
   });
 
+  it('keeps the position after Forward, and after a reload', async () => {
+    await expectView('nodes', 'Go to the time');
+    await page.click('nav a');
+    await expectSeen(page, 's200');
+    await page.evaluate('scrollTo({ top: 900 })');
+    await page.goBack();
+    await expectSeen(page, 'Go to the time');
+    for (const step of [() => page.goForward(), () => page.reload()]) {
+      await step();
+      await expectSeen(page, 's200');
+      expect(await page.evaluate('scrollY')).toBe(900);
+    }
+  });
+
+  it('finds a node by its tag at an earlier time', async () => {
+    await expectView(`nodes?at=${Date.now()}&q=rack%3Dr7`, 'Nodes at', 'n1', 'rack=r7', 'n2', 'n3');
+  });
+
+  it('finds an id that a merged line of History does not show', async () => {
+    await expectView('history?q=s257', '210 services', 'Among them: s257.');
+  });
+
+  it('shows times in UTC, whatever the zone of the browser is', async () => {
+    await expectView('history', 'history begins at');
+    const [at, text] = await page.$eval('.steps time', (time) => [time.dateTime, time.textContent]);
+    expect(text).toContain(`${at?.slice(11, 19)} UTC`);
+  });
+
+  it('refuses a token that is too long for a header, and asks again after a reload', async () => {
+    await page.goto(lockedBase);
+    await page.locator('input').click();
+    await page.keyboard.sendCharacter('x'.repeat(20_000));
+    await page.keyboard.press('Enter');
+    await expectSeen(page, 'This token is too long.');
+    await page.reload();
+    await expectSeen(page, 'This agent needs a token');
+  });
+
   it.each(['it’s', 'sеsame', 'sésame\u200B', ' '])(
     'refuses the token “%s”, and asks again after a reload',
     async (token) => {
@@ -146,6 +185,26 @@ describe.skipIf(chromium === undefined)('handling the web page', () => {
     await page.keyboard.type('sésame\n');
     await expectSeen(page, 'Go to the time');
     expect(await focused()).toBe('Nodes');
+  });
+
+  it.each([
+    ['text/html', 'a proxy answered 403'],
+    ['text/plain', 'This agent needs a token'],
+  ])('keeps its token, and recovers from a passing 403 in %s', async (contentType, text) => {
+    let isRefusing = true;
+    const answer = (request: HTTPRequest): void => {
+      if (isRefusing && request.url().includes('/data/'))
+        void request.respond({ status: 403, contentType, body: 'No.' });
+      else void request.continue();
+    };
+    await page.setRequestInterception(true);
+    page.on('request', answer);
+    await page.reload();
+    await expectSeen(page, text);
+    isRefusing = false;
+    await expectSeen(page, 'Go to the time');
+    page.off('request', answer);
+    await page.setRequestInterception(false);
   });
 
   it('shows the failing check of the node below its instances, and the names of checks', async () => {

@@ -94,6 +94,11 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
     await expectAge(true);
   });
 
+  it('says that the search has not read the problems that a row only counts', async () => {
+    await page.goto(`${base}/services?q=draining`);
+    await expectSeen(page, 'It reads only the two worst problems of each service.');
+  });
+
   it('lists the services of a node with the worst first', async () => {
     await page.goto(`${base}/nodes/web-1`);
     await expectSeen(page, 'Why it counts as alive', 'draining', 'passing');
@@ -112,7 +117,7 @@ describe.skipIf(chromium === undefined)('the web page in an incident', () => {
       expect(await textOf(page)).toMatch(/changed 7 times in (?:\d+ s|\d min)/);
       const changes = await page.$$eval('.changes li', (all) => all.map((one) => one.textContent));
       expect(changes.join()).toMatch(
-        /^(?:.*?:\d\d ■ critical,.*?:\d\d ● passing,){2}[^,]*critical$/,
+        /^(?:.*?:\d\d UTC ■ critical,.*?:\d\d UTC ● passing,){2}[^,]*critical$/,
       );
       const badges = await page.$$eval('nav .badge.bad', (all) =>
         all.map((one) => one.textContent),

@@ -84,7 +84,7 @@ describe.skipIf(chromium === undefined || nginx === undefined)('the web page beh
 
   it('loads below the proxy’s path, and shows each change as it happens', async () => {
     await page.goto(`${origin}/cluster/ui`);
-    await expectSeen(page, 'No service is registered.');
+    await expectSeen(page, 'No service is registered. See the node of this cluster.');
     await register('web');
     await expectSeen(page, 'passing', 'web', '1 of 1');
   });
@@ -96,9 +96,13 @@ describe.skipIf(chromium === undefined || nginx === undefined)('the web page beh
     await agent.process.kill();
     await expectSeen(page, 'The agent cannot be reached: a proxy answered 502.');
     await page.screenshot({ path: `${screenshots}/old-data.png` });
-    expect(await textOf(page)).toMatch(/This data is from \d+ \w{3} \d\d:\d\d:\d\d\./);
+    expect(await textOf(page)).toMatch(/This data is from \d+ \w{3} \d{4} \d\d:\d\d:\d\d UTC\./);
     expect(await page.evaluate('scrollY')).toBeGreaterThan(500);
     expect(await page.evaluate('document.elementFromPoint(600, 10).role')).toBe('alert');
+    const gap =
+      await page.evaluate(`document.querySelector('thead th').getBoundingClientRect().top -
+      document.querySelector('.lost').getBoundingClientRect().bottom`);
+    expect(gap).toBe(0);
     expect(await page.title()).toBe('(offline) Services – a – Folkmoot');
     await agent.restart();
     await expectSoon(async () => expect(await page.title()).toBe('Services – a – Folkmoot'));

@@ -130,6 +130,8 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
     ['then', () => `nodes?at=${failedAt}`, 'the nodes', 'changed since then'],
     ['why', () => 'nodes/d', 'the reasons', 'declared it failed'],
     ['steps', () => 'history?node=d', 'the older entries', 'declared it failed'],
+    ['instances', () => 'services/web', 'the instances', 'too many connections'],
+    ['instances', () => 'nodes/owner', 'the services', 'db critical'],
     ['places', () => 'map', 'the round trips', 'from here'],
     ['outputs', () => 'services/web', 'the outputs', 'too many connections'],
   ])(
@@ -148,6 +150,25 @@ describe.skipIf(chromium === undefined)('the web page in several tabs', () => {
       expect(await textOf(page)).not.toContain('Could not');
     },
   );
+
+  it('serves eight visible windows, and goes on when the one with the stream closes', async () => {
+    const windows: Page[] = [];
+    for (let count = 0; count < 8; count += 1) {
+      const window = await browser.newPage({ type: 'window' });
+      windows.push(window);
+      await window.goto(`${base}/services/web`);
+      await expectSeen(window, 'too many connections');
+    }
+    const [first] = windows as [Page];
+    expect(await first.evaluate('document.hidden')).toBe(false);
+    for (const Name of ['before', 'after']) {
+      const url = `http://127.0.0.1:${agent.httpPort}/v1/agent/service/register`;
+      await fetch(url, { method: 'PUT', body: JSON.stringify({ Name, Port: 80 }) });
+      for (const window of windows)
+        await expectSeen(window, `Services ${Name === 'before' ? 2 : 3}`);
+      await windows.pop()?.close();
+    }
+  });
 
   it('says which outputs a search has not read', async () => {
     await hold('outputs', []);

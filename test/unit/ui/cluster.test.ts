@@ -8,7 +8,7 @@ function message(kind: LiveMessage['kind'], first: number, count: number, starte
     index: first + at,
     at: startedAt + first + at,
   }));
-  const lists = { nodes: [], goneNodes: [], instances: [], goneInstances: [], partitions: [] };
+  const lists = { nodes: [], goneNodes: [], services: [], goneServices: [] };
   return { kind, steps, ...lists } as unknown as LiveMessage;
 }
 

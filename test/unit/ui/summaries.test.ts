@@ -1,15 +1,25 @@
 import { expect, it } from 'vitest';
 
 import { longGoneMs } from '../../../src/model/members/long-gone.ts';
-import { byCondition } from '../../../src/model/services/service-summary.ts';
-import type { ShownInstance, ShownNode } from '../../../src/ports/ui/protocol.ts';
-import {
-  nodeBadges,
-  serviceBadges,
-  summaryOfNode,
-  summaryOfService,
-  worstNodeFirst,
-} from '../../../ui/summaries.ts';
+import { byCondition, conditionOf } from '../../../src/model/services/service-summary.ts';
+import type { ShownNode } from '../../../src/ports/ui/protocol.ts';
+import * as rows from '../../../src/ports/ui/summaries.ts';
+import type { JudgedInstance } from '../../../src/ports/ui/summaries.ts';
+import { isHealthy } from '../../../src/registry/lookup/selection.ts';
+import { nodeBadges, serviceBadges, worstNodeFirst } from '../../../ui/summaries.ts';
+
+function summaryOfNode(
+  node: ShownNode,
+  instances: readonly JudgedInstance[],
+  own?: JudgedInstance,
+) {
+  return rows.summaryOfNode(node, rows.tallyOf(instances), own);
+}
+
+function summaryOfService(service: string, instances: readonly JudgedInstance[]) {
+  const healthy = instances.filter(isHealthy).length;
+  return rows.summaryOfService({ service, healthy, tags: [] }, rows.tallyOf(instances), undefined);
+}
 
 const instance = (status: string, mode = 'serving') =>
   ({
@@ -19,9 +29,9 @@ const instance = (status: string, mode = 'serving') =>
     status,
     nodeStatus: 'alive',
     checks: [{ name: 'a', status }],
-  }) as unknown as ShownInstance;
+  }) as unknown as JudgedInstance;
 
-const usable = { ...instance('passing'), isUsable: true };
+const usable = instance('passing');
 
 it('the summary lists the worst node first, whatever the names are', () => {
   const nodes = [
@@ -35,7 +45,7 @@ it('the summary lists the worst node first, whatever the names are', () => {
     ['left'],
   ] as const;
   const summaries = nodes.map(([status, ...instances], at) =>
-    summaryOfNode({ name: `n${9 - at}`, status } as ShownNode, instances, undefined),
+    summaryOfNode({ name: `n${9 - at}`, status } as ShownNode, instances),
   );
   expect(summaries.toReversed().toSorted((a, b) => worstNodeFirst(a, b, 0))).toEqual(summaries);
 });
@@ -51,10 +61,10 @@ it.each([
 
 it('a service with a fault stands above one that is down by plan, which has no badge', () => {
   const services = [
-    summaryOfService('c', [usable, instance('critical')], undefined),
-    summaryOfService('b', [{ ...instance('warning'), isUsable: true }], undefined),
-    summaryOfService('a', [instance('passing', 'maintenance')], undefined),
-    summaryOfService('0', [usable], undefined),
+    summaryOfService('c', [usable, instance('critical')]),
+    summaryOfService('b', [instance('warning')]),
+    summaryOfService('a', [instance('passing', 'maintenance')]),
+    summaryOfService('0', [usable]),
   ];
   expect(services.toReversed().toSorted(byCondition)).toEqual(services);
   expect(serviceBadges(services)).toEqual([
@@ -68,8 +78,26 @@ it('a node that failed long ago comes last, and has no badge', () => {
     { name: 'c', status: 'failed', since: longGoneMs },
     { name: 'b', status: 'alive', since: 0 },
     { name: 'a', status: 'failed', since: 0 },
-  ].map((node) => summaryOfNode(node as ShownNode, [], undefined));
+  ].map((node) => summaryOfNode(node as ShownNode, []));
   const sorted = summaries.toReversed().toSorted((a, b) => worstNodeFirst(a, b, longGoneMs));
   expect(sorted).toEqual(summaries);
   expect(nodeBadges(summaries, longGoneMs)).toEqual([{ count: 1, text: 'failed', tone: 'bad' }]);
+});
+
+it.each([
+  {},
+  { nodeStatus: 'suspect' },
+  { nodeStatus: 'leaving' },
+  { nodeStatus: 'failed' },
+  { nodeStatus: 'failed', isLongGone: true },
+  { isStale: true },
+  { mode: 'draining' },
+  { nodeHealth: 'warning', status: 'warning' },
+  { avoidance: { text: 'avoided' } },
+])('counting the healthy instances gives the same summary as reading them, beside %o', (state) => {
+  const odd = { ...usable, ...state } as JudgedInstance;
+  for (const instances of [[odd], [odd, usable]]) {
+    const read = conditionOf('web', instances, instances.filter(isHealthy).length);
+    expect(summaryOfService('web', instances)).toEqual({ ...read, tags: [] });
+  }
 });

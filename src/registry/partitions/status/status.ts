@@ -1,7 +1,7 @@
 /** Computes the operator's view of a service's partitions from what its instances publish. */
 
 import { partitionsMetaKey } from '../../../model/services/partitions-meta.ts';
-import { partitionConditions } from '../../../model/services/partition-status.ts';
+import { partitionConditions, serverAwayReason } from '../../../model/services/partition-status.ts';
 import type {
   PartitionCondition,
   PartitionReport,
@@ -158,7 +158,7 @@ function reportOf(
   if (applies['under-replicated'] && reasons.length === 0) {
     const senders = nodesOf(holders.filter(({ claim }) => claim.unsynced.has(partition)));
     if (senders.length > 0) reasons.push(`copies wait for a sync from ${senders.join(' and ')}`);
-    else reasons.push('a server is away, or there are too few');
+    else reasons.push(serverAwayReason);
   }
   const conditions = partitionConditions.filter((condition) => applies[condition]);
   return {

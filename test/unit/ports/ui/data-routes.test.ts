@@ -12,6 +12,8 @@ import type { UiSources } from '../../../../src/ports/ui/ui-sources.ts';
 import { arrival, claim, fact } from '../../../support/engine/facts.ts';
 import { failed, gossip, observer } from '../../journal/reasons.ts';
 
+const feed = { instancesIn: () => [], avoidedIn: () => [] };
+
 function ask(facts: readonly Fact[], path: string, query: string, journalEntriesMax = 100) {
   const journal = new Journal({ journalEntriesMax });
   for (const each of facts) journal.append(each);
@@ -21,7 +23,7 @@ function ask(facts: readonly Fact[], path: string, query: string, journalEntries
     why: (name: string) => reasonsFor(journal, name, observer),
     at: (time: number) => membersAt(journal, time),
   };
-  return dataRoutes({ node } as unknown as UiSources).get(path)?.(
+  return dataRoutes({ node } as unknown as UiSources, feed).get(path)?.(
     new URLSearchParams(query),
     false,
   );
@@ -44,7 +46,7 @@ it('the page names the member that knows the reason for a failure', async () => 
 
 it('the page gets the time at which a node began to leave, and the changes around it', async () => {
   expect(await ask(leave, 'then', 'time=2500')).toMatchObject({
-    nodes: [{ name: 'web', status: 'leaving', since: 2_000 }],
+    nodes: [{ name: 'web', status: 'leaving', since: 2_000, tags: [['role', 'web']] }],
     previous: 2_000,
     next: 3_000,
   });
@@ -93,4 +95,20 @@ it('the page does not call the time at which a push/pull first listed a node its
   });
   expect(await ask(facts, 'then', 'time=3999')).toMatchObject({ nodes: [{ isFirstSight: true }] });
   expect(await ask(facts, 'then', 'time=4000')).toMatchObject({ nodes: [{ isFirstSight: false }] });
+});
+
+it('a full journal still tells since when a node has had its status, and whether that is a first sight', async () => {
+  const cause = { kind: 'push-pull', via: '10.0.0.2:7946' } as const;
+  const facts = [
+    ...arrival('old', 500).map((each) => ({ ...each, cause })),
+    ...leave.slice(0, 3),
+    ...arrival('new', 3_000),
+  ];
+  const nodes = [
+    { name: 'old', since: 500, isFirstSight: true },
+    { name: 'web', since: 2_000, isFirstSight: false },
+    { name: 'new', since: 3_000, isFirstSight: false },
+  ];
+  for (const max of [100, 1])
+    expect(await ask(facts, 'then', 'time=3000', max)).toMatchObject({ nodes });
 });

@@ -1,48 +1,107 @@
-import { expect, it } from 'vitest';
+/** What the live feed tells the web page. */
+
+import { afterEach, beforeEach, expect, it } from 'vitest';
+
 import { Journal } from '../../../../src/journal/journal.ts';
 import { Picture } from '../../../../src/ports/ui/picture.ts';
-import type { PictureSources } from '../../../../src/ports/ui/picture.ts';
-import type { ServiceInstance } from '../../../../src/registry/api.ts';
-import { instanceAt } from '../../../support/fakes/fake-registry.ts';
+import { listedIn } from '../../../../src/ports/ui/shown.ts';
+import type { ServiceRegistry } from '../../../../src/registry/service-registry.ts';
 import { arrival, fact } from '../../../support/engine/facts.ts';
+import { FakeNode } from '../../../support/fakes/fake-node.ts';
 
-const web = (node: string, port: number): ServiceInstance =>
-  instanceAt({ service: 'web', node, address: '10.0.0.1', port });
+let node: FakeNode;
+let registry: ServiceRegistry;
 
-it('the live feed sends only the changed and the removed instances of a service', () => {
-  const instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
+const checked = (status: 'passing' | 'warning' | 'critical') => ({
+  checks: [{ name: 'http', status }],
+});
+
+function follow(journal = new Journal(), members = node.members): Picture {
   const sources = {
-    node: { name: 'n0', members: new Map(), journal: new Journal() },
-    registry: {
-      listed: (service: string) => (service === 'web' ? instances : []),
-      services: new Map([['Web', {}]]),
-      freeze: { isFrozen: false },
-    },
+    node: { name: 'n0', members, journal },
+    registry,
     datacenter: 'dc1',
     now: () => 7,
-  } as unknown as PictureSources;
+  };
   const picture = new Picture(sources);
-  expect(picture.all().instances).toHaveLength(1_000);
+  registry.changed$.subscribe((services) => picture.touchServices(services));
+  return picture;
+}
 
-  const changes = [
-    { before: instances[0], now: undefined },
-    { before: undefined, now: web('n0', 81) },
-    { before: instances[999], now: undefined },
-  ];
-  picture.touchServices(new Map([['web', changes]]));
-  expect(picture.touchedSize).toBe(0);
-  const { instances: changed, goneInstances } = picture.changes();
-  expect(changed.map(({ node, address }) => [node, address])).toEqual([['n0', '10.0.0.1:81']]);
-  expect(goneInstances).toEqual([['web', 'n999', 'web']]);
+function offer(name: string, ...services: readonly string[]): void {
+  node.setMember(name, 'alive');
+  for (const service of services) node.offer(name, service, checked('passing'));
+}
 
-  expect(picture.changes()).toMatchObject({ instances: [], goneInstances: [] });
+beforeEach(async () => {
+  node = new FakeNode();
+  registry = (await node.open({ freezeShare: 1 })) as ServiceRegistry;
+});
+
+afterEach(() => registry.close());
+
+it('the first message takes less than 300 bytes for a member with ten instances', () => {
+  const services = Array.from({ length: 10 }, (_, at) => `service-${at}`);
+  for (let at = 0; at < 100; at += 1) offer(`member-${at}`, ...services);
+  const all = follow().all();
+  expect(all.services[0]).toMatchObject({ usable: 100, total: 100, level: 'passing' });
+  expect(all.nodes.at(-1)).toMatchObject({ services: 10, trouble: '' });
+  expect(JSON.stringify(all).length).toBeLessThan(100 * 300);
+});
+
+it('a change brings only its instance, and the summaries that the full state has of its service and node', () => {
+  offer('n1', 'Web', 'db');
+  offer('n2', 'web', 'api');
+  const picture = follow();
+  node.offer('n2', 'web', checked('critical'));
+  const { instances, services, nodes } = picture.changes();
+  expect(instances).toMatchObject([{ node: 'n2', status: 'critical' }]);
+  expect(services).toMatchObject([
+    { service: 'Web', usable: 1, total: 2, trouble: 'n2: http critical' },
+  ]);
+  expect(nodes).toMatchObject([{ services: 2, critical: 1, trouble: 'web: http critical' }]);
+  expect(picture.all().services).toContainEqual(services[0]);
+  expect(picture.all().nodes).toContainEqual(nodes[0]);
+  expect(picture.changes()).toMatchObject({ instances: [], services: [], nodes: [] });
+});
+
+it('the live feed names an instance and a service that have gone', () => {
+  offer('n1', 'Web', 'db');
+  const picture = follow();
+  node.withdraw('n1', 'Web');
+  expect(picture.changes()).toMatchObject({
+    goneInstances: [['Web', 'n1', 'Web']],
+    goneServices: ['web'],
+    nodes: [{ services: 1 }],
+  });
+});
+
+it('an avoided instance counts in the summaries until it is trusted again, and a cut list says so', () => {
+  offer('n1', 'web', 'db');
+  const picture = follow();
+  const callers = [{ node: 'c', reason: 'slow', since: 1, unlisted: 4 } as const];
+  picture.setAvoided([{ service: 'web', node: 'n1', id: 'web', callers }]);
+  for (const message of [picture.changes(), picture.all()]) {
+    expect(message.services.filter(({ level }) => level === 'warning')).toMatchObject([
+      { service: 'web' },
+    ]);
+    expect(message.nodes.at(-1)?.trouble).toBe('web: passing, but avoided by 1 caller: slow');
+    expect(message.unlisted).toContain('4 more by c');
+  }
+  expect([picture.avoidedIn('WEB').length, picture.avoidedIn('db').length]).toEqual([1, 0]);
+  picture.setAvoided([]);
+  expect(picture.changes()).toMatchObject({ services: [{ level: 'passing' }], unlisted: '' });
+});
+
+it('a view gets only its own instances', () => {
+  offer('n1', 'web', 'db');
+  offer('n2', 'web');
+  expect(listedIn({ service: 'WEB' }, registry)).toMatchObject([{ node: 'n1' }, { node: 'n2' }]);
+  expect(listedIn({ node: 'n1' }, registry)).toMatchObject([{ id: 'db' }, { id: 'web' }]);
 });
 
 it('the live feed names a node that is no member any more', () => {
-  const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
-  const node = { name: 'n0', members: new Map(), journal: new Journal() };
-  const sources = { node, registry, datacenter: 'dc1', now: () => 7 };
-  const picture = new Picture(sources as unknown as PictureSources);
+  const picture = follow();
   picture.touchNode('n1');
   expect(picture.changes()).toMatchObject({ nodes: [], goneNodes: ['n1'] });
 });
@@ -51,12 +110,6 @@ it('the live feed tells since when a node is leaving', () => {
   const journal = new Journal();
   for (const each of arrival()) journal.append(each);
   journal.append(fact({ kind: 'member-leaving', at: 5, statusTime: 5 }));
-  const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
-  const sources = {
-    node: { name: 'n0', members: journal.replay(), journal },
-    registry,
-    now: () => 7,
-  };
-  const { nodes } = new Picture(sources as unknown as PictureSources).all();
-  expect(nodes).toMatchObject([{ status: 'leaving', since: 5 }]);
+  const { nodes } = follow(journal, journal.replay()).all();
+  expect(nodes).toMatchObject([{ node: { status: 'leaving', since: 5 } }]);
 });
