@@ -109,6 +109,25 @@ export const portSections: Sections = {
       bounds: { [rpc]: ['{heldBytesMax} buffered on all connections together'] },
     },
     {
+      seen: 'The admin request fails',
+      bounds: {
+        'registry/remote-admin/nonces.ts': [
+          '{adminRequestsMax} admin requests to one process within 30 s',
+        ],
+        'registry/remote-admin/remote-admin.ts': [
+          '{adminTriesMax} attempts to get an answer to each step of an admin request',
+        ],
+      },
+    },
+    {
+      seen: 'The text is cut',
+      bounds: {
+        'registry/remote-admin/remote-admin.ts': [
+          '{adminTextLengthMax} characters in the error of an admin request, and of its reason in the history',
+        ],
+      },
+    },
+    {
       seen: '`members-filtered` closes the connection. `query` gets an error',
       bounds: {
         [rpc]: [

@@ -33,13 +33,17 @@ const systemTools: ServerTools = {
  */
 const nowhere: CoordinateView = new Map();
 
-/** Adds what only a mirror needs. */
+/** Adds what only a mirror and a dual registry need. */
 export class ServerRegistry extends ServiceRegistry {
   readonly #connection: ServerConnection;
 
   constructor(connection: ServerConnection, parts: RegistryParts) {
     super(parts);
     this.#connection = connection;
+  }
+
+  get hasUnwrittenMode(): boolean {
+    return this.#connection.hasUnwrittenMode;
   }
 
   setRenewalPolicy(renewalPolicy: RenewalPolicy): void {

@@ -26,6 +26,8 @@ export class ShadowRegistration {
   readonly #tools: ShadowTools;
   /** The calls that are due, oldest first, by what they set. A later call replaces the one that sets the same. */
   readonly #due = new Map<string, Due>();
+  /** The error of the latest call that has failed, by what it sets, until such a call succeeds. */
+  readonly #errors = new Map<string, unknown>();
   #registration: Registration | undefined;
   #running: Promise<void> | undefined;
   #cancelRetry: (() => void) | undefined;
@@ -60,6 +62,12 @@ export class ShadowRegistration {
     // A refused registration keeps its back-off, however often the program reports or updates.
     if (this.#registration === undefined && this.#running === undefined) return;
     await this.catchUp();
+  }
+
+  /** Waits for the running calls. Rejects if the shadow lists the service, but has not accepted the call for `what`. */
+  async accepted(what: string): Promise<void> {
+    await this.#running;
+    if (this.#errors.has(what)) throw this.#errors.get(what);
   }
 
   /** Forgets a call that a later call of another kind has undone. */
@@ -107,7 +115,9 @@ export class ShadowRegistration {
     for (const [what, due] of this.#due) {
       try {
         if (registration !== undefined) await due.work(registration);
+        this.#errors.delete(what);
       } catch (error) {
+        this.#errors.set(what, error);
         if (this.#report(due.call, error)) {
           isRefused = true;
           continue;

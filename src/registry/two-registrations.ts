@@ -51,6 +51,15 @@ export class TwoRegistrations implements Registration {
     return this.#first.instance;
   }
 
+  has(registration: Registration): boolean {
+    return registration === this.#first || registration === this.#second.registration;
+  }
+
+  /** The program's calls hide a slow or refusing shadow. This waits for it, and rejects with its error. */
+  acceptedByShadow(what: 'maintenance' | 'mode'): Promise<void> {
+    return this.#second.accepted(what);
+  }
+
   async update(change: ServiceChange): Promise<void> {
     // The mode stays out of the merged changes, because `maintenance` and `drain` set it too.
     const { mode, ...fields } = copyOf({ ...change });

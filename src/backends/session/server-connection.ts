@@ -102,6 +102,10 @@ export class ServerConnection {
     return this.#address;
   }
 
+  get hasUnwrittenMode(): boolean {
+    return this.#own.hasUnwrittenMode;
+  }
+
   /** Sends a request to the registrar: the object that manages this registry's own services and health checks. */
   readonly ask: AskRegistrar = async (what, request, prepare) => {
     if (this.#isClosed) {

@@ -14,7 +14,8 @@ export type EventKind =
   | 'failed'
   | 'critical'
   | 'warning'
-  | 'recovered';
+  | 'recovered'
+  | 'requested';
 
 /** What happened to one instance. It does not hold the instance, whose record may be large. */
 export interface InstanceEvent {
@@ -29,6 +30,8 @@ export interface InstanceEvent {
   readonly status: string;
   /** The names of the checks that have caused the event. */
   readonly checks: readonly string[];
+  /** For `requested`: who has asked for what. */
+  readonly request?: string;
 }
 
 const noChecks: readonly string[] = [];
@@ -44,6 +47,15 @@ export function eventOf({ before, now }: InstanceChange, at: number): InstanceEv
   if (kind === 'critical' || kind === 'warning') checks = checksBehind(instance);
   if (kind === 'recovered' && before !== undefined) checks = checksBehind(before);
   return { at, kind, service, node, id, epoch, status, checks };
+}
+
+export function requestEventOf(
+  { service, node, id, epoch }: ServiceInstance,
+  request: string,
+  at: number,
+): InstanceEvent {
+  const event = { at, service, node, id, epoch, request };
+  return { ...event, kind: 'requested', status: 'changed', checks: noChecks };
 }
 
 function kindOf(

@@ -5,7 +5,7 @@ import type { Observable } from 'rxjs';
 import { nameKey, nodeRecordService } from '../../model/services/service.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { ServiceChanges } from '../view/service-index.ts';
-import { eventOf } from './instance-events.ts';
+import { eventOf, requestEventOf } from './instance-events.ts';
 import type { InstanceEvent } from './instance-events.ts';
 import { ServiceTimeline } from './service-timeline.ts';
 import type { TimelineOptions } from './service-timeline.ts';
@@ -40,6 +40,11 @@ export class ServiceHistory {
     return this.#count > this.#eventsMax ? this.#eventAt(this.#count).at : undefined;
   }
 
+  /** Records that an instance has carried out an admin request. `request` says who has asked for what. */
+  requested(instance: ServiceInstance, request: string): void {
+    this.#add(requestEventOf(instance, request, this.#sources.now()));
+  }
+
   /** Returns a reader that words the events. Only readers pay for that. */
   timeline(options: TimelineOptions): ServiceTimeline {
     return new ServiceTimeline((index) => this.#from(index), options);
@@ -65,11 +70,14 @@ export class ServiceHistory {
       for (const change of changes) {
         if (change.before === undefined && change.now !== undefined && !isNew(change.now)) continue;
         const event = eventOf(change, at);
-        if (event === undefined) continue;
-        this.#ring[this.#count % this.#eventsMax] = event;
-        this.#count += 1;
+        if (event !== undefined) this.#add(event);
       }
     }
+  }
+
+  #add(event: InstanceEvent): void {
+    this.#ring[this.#count % this.#eventsMax] = event;
+    this.#count += 1;
   }
 
   *#from(first: number): Iterable<readonly [index: number, event: InstanceEvent]> {

@@ -76,7 +76,7 @@ export class ServiceTimeline {
 
   /** An event joins a recent group of its topic that has its service or its node. */
   #groupFor(index: number, event: InstanceEvent, previous: EventGroup | undefined): EventGroup {
-    const topic = topicOf(event.kind);
+    const topic = event.request ?? topicOf(event.kind);
     const keys = [`${topic} of ${event.service}`, `${topic} on ${event.node}`];
     const open = keys
       .map((key) => this.#latest.get(key))

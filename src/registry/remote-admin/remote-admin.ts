@@ -1,26 +1,35 @@
-/** Sends admin requests to other members, and takes theirs: each at most once, and never after a later one. */
+/** Sends admin requests to other members, answers theirs, and tells all members which ones were carried out. */
 
-import { randomUUID } from 'node:crypto';
-
-import type { Subscription } from 'rxjs';
+import { filter, mergeMap } from 'rxjs';
+import type { Observable, Subscription } from 'rxjs';
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import type { ReceivedQuery } from '../../core/output.ts';
-import { isAdminQuery, adminQuery } from '../../model/messages/registry-queries.ts';
+import {
+  adminQuery,
+  auditQuery,
+  isAdminQuery,
+  isAuditQuery,
+} from '../../model/messages/registry-queries.ts';
+import {
+  isAdminAnswer,
+  isAdminRequest,
+  isAuditRecord,
+  nonceMs,
+} from '../../model/services/admin-request.ts';
+import type { AdminAnswer, AdminRequest, AuditRecord } from '../../model/services/admin-request.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 import { errorMessage } from '../../utils/error-message.ts';
-import { isObject } from '../../utils/is-object.ts';
 import { paceOf } from '../callers/member-callers.ts';
 import type { Clock } from '../clock.ts';
-import { isAdminRequest, nonceMs } from '../../model/services/admin-request.ts';
-import type { AdminRequest, AdminAnswer } from '../../model/services/admin-request.ts';
+import { Nonces } from './nonces.ts';
 
 /** The process that has the services. */
-export interface Owner {
+interface Owner {
   has(id: string): boolean;
   /** Throws if it refuses. */
-  carryOut(request: AdminRequest, from: string): Promise<AdminAnswer>;
+  carryOut(request: AdminRequest, through: string): Promise<AdminAnswer>;
 }
 
 interface AdminSetting {
@@ -30,50 +39,60 @@ interface AdminSetting {
   readonly allowRemoteAdmin: boolean;
 }
 
-/** How often each query of a request is sent, until it has an answer. */
+/** How often each query of an admin request is sent, until it has an answer. */
 const adminTriesMax = 4;
-/** An error is cut to this length, so that it fits into the one packet of an answer. */
-const errorLengthMax = 250;
+/** The error or the reason of an admin request is cut to this length, so that its answer or record fits into a packet. */
+const adminTextLengthMax = 250;
 
 export class RemoteAdmin {
+  /** Emits each request that a member has carried out, also this one. `node` is that member. */
+  readonly audit$: Observable<AuditRecord & { readonly node: string }>;
   readonly #setting: AdminSetting;
+  readonly #nonces: Nonces;
   #owner: Owner | undefined;
-  /** Begins each valid nonce. A request replaces it, which voids all nonces. A new process has another one. */
-  #turn = randomUUID();
-  #last = { text: '', answer: Promise.resolve<AdminAnswer>({}) };
 
   constructor(setting: AdminSetting) {
     this.#setting = setting;
+    this.#nonces = new Nonces(setting.clock);
+    this.audit$ = setting.internals.registryQuery$.pipe(
+      filter((query) => isAuditQuery(query)),
+      mergeMap(({ payload, from }) => {
+        const record = jsonIn(payload.subarray(auditQuery.payload.length));
+        return isAuditRecord(record) ? [{ ...record, node: from }] : [];
+      }),
+    );
   }
 
   /** Sends one of the two queries. The client sends the second, so that an interrupted command leaves nothing behind. */
   async send(to: string, request: AdminRequest): Promise<AdminAnswer> {
     const { node, internals } = this.#setting;
-    const { commands, log, timing } = internals;
+    const { commands, log } = internals;
     // A client of this very process controls it anyway.
     if (to === node.name && this.#isMine(request)) return this.#take(request, to);
     const member = node.members.get(to);
     if (member === undefined) return { error: `No member is named ${to}.` };
     if (member.goneSince !== undefined) return { error: `${to} has failed or left.` };
-    if (capableEpoch(member.tags) === undefined) return { error: `${to} has no registry.` };
+    if (capableEpoch(member.tags) === undefined) {
+      return { error: `${to} has no registry. It is Serf's agent, or has not opened one.` };
+    }
     const { nonce, ...fields } = request;
-    if (nonce !== undefined) log.info({ to, ...fields }, 'sending a request to a member');
+    if (nonce !== undefined) log.info({ to, ...fields }, 'sending an admin request');
     const query = {
-      kind: 'query',
-      name: adminQuery.name,
-      payload: new Uint8Array([...adminQuery.payload, ...Buffer.from(JSON.stringify(request))]),
+      ...withJson(adminQuery, request),
       filters: [{ kind: 'nodes', names: [to] }],
       requestAck: true,
       relayFactor: 1,
-      timeoutMs: 2 * paceOf(node.members.size, timing.gossipIntervalMs).waitMs,
+      timeoutMs: 2 * this.#spreadMs,
     } as const;
-    const heard: { isAcked?: true; answer?: AdminAnswer | undefined } = {};
+    const heard: { isAcked?: true; answer?: AdminAnswer } = {};
     for (let tries = 0; tries < adminTriesMax && heard.answer === undefined; tries += 1) {
-      await commands.admit('send a request', undefined);
+      await commands.admit('send an admin request', undefined);
       await commands.run(query, {
         progress: ({ from, payload }) => {
-          if (from === to && payload === undefined) heard.isAcked = true;
-          if (from === to && payload !== undefined) heard.answer = objectIn(payload);
+          if (from !== to) return;
+          heard.isAcked = true;
+          const answer = payload && jsonIn(payload);
+          if (isAdminAnswer(answer)) heard.answer = answer;
         },
       });
     }
@@ -95,9 +114,15 @@ export class RemoteAdmin {
     });
   }
 
+  /** How long gossip takes to bring a query to all members. */
+  get #spreadMs(): number {
+    const { node, internals } = this.#setting;
+    return paceOf(node.members.size, internals.timing.gossipIntervalMs).waitMs;
+  }
+
   async #answerTo({ payload, from }: ReceivedQuery): Promise<AdminAnswer | undefined> {
     const { node, allowRemoteAdmin } = this.#setting;
-    const request = objectIn(payload.subarray(adminQuery.payload.length));
+    const request = jsonIn(payload.subarray(adminQuery.payload.length));
     if (!isAdminRequest(request)) return { error: `${node.name} does not know this request.` };
     if (!this.#isMine(request)) return undefined;
     if (allowRemoteAdmin) return this.#take(request, from);
@@ -112,43 +137,63 @@ export class RemoteAdmin {
     return !isShared || id === undefined || this.#owner?.has(id) === true;
   }
 
-  async #take(request: AdminRequest, from: string): Promise<AdminAnswer> {
-    const { node, internals, clock } = this.#setting;
-    const { nonce, ...fields } = request;
+  async #take({ nonce, ...request }: AdminRequest, through: string): Promise<AdminAnswer> {
+    const { node, internals } = this.#setting;
     if (internals.idSuffix !== undefined && request.id === undefined) {
       return { error: `Several processes share ${node.name}. Name one instance with -service.` };
     }
-    if (nonce === undefined) return { nonce: `${this.#turn} ${Math.floor(clock.now())}` };
-    const text = JSON.stringify(request);
-    if (text === this.#last.text) return this.#last.answer;
-    const [turn, givenAt] = nonce.split(' ');
-    if (turn !== this.#turn) {
-      return {
-        error: `${node.name} has restarted, or has taken another request meanwhile. Look at its state, and try again.`,
-      };
-    }
-    this.#turn = randomUUID();
-    const carryOut = async (): Promise<AdminAnswer> => {
-      const isInTime = clock.now() - Number(givenAt) < nonceMs;
-      if (!isInTime || this.#owner === undefined) throw new Error('The request came too late.');
-      const answer = await this.#owner.carryOut(request, from);
-      internals.log.warn({ from, ...fields }, 'a request was carried out');
+    const answer =
+      nonce === undefined
+        ? this.#nonces.issue(request)
+        : await this.#nonces.redeem(nonce, request, () => this.#run(request, through));
+    return answer.error === undefined ? answer : { error: `${node.name}: ${answer.error}` };
+  }
+
+  /** Never rejects. */
+  async #run(request: AdminRequest, through: string): Promise<AdminAnswer> {
+    const { log } = this.#setting.internals;
+    try {
+      // The cast is safe: the registry names the owner in its constructor.
+      const answer = await (this.#owner as Owner).carryOut(request, through);
+      log.warn({ through, ...request }, 'an admin request was carried out');
+      this.#announce(request, through).catch((err: unknown) => {
+        log.warn({ err }, 'the members could not be told of an admin request');
+      });
       return answer;
+    } catch (err) {
+      log.warn({ through, ...request, err }, 'an admin request has failed');
+      return { error: errorMessage(err).slice(0, adminTextLengthMax) };
+    }
+  }
+
+  async #announce({ action, id, reason }: AdminRequest, through: string): Promise<void> {
+    const { commands } = this.#setting.internals;
+    const record: AuditRecord = {
+      action,
+      id,
+      reason: reason?.slice(0, adminTextLengthMax),
+      through,
     };
-    const answer = this.#last.answer.then(carryOut).catch((err: unknown) => {
-      internals.log.info({ from, ...fields, err }, 'a request has failed');
-      return { error: `${node.name}: ${errorMessage(err).slice(0, errorLengthMax)}` };
+    await commands.admit('announce an admin request', undefined);
+    await commands.run({
+      ...withJson(auditQuery, record),
+      filters: [],
+      requestAck: false,
+      relayFactor: 0,
+      timeoutMs: this.#spreadMs,
     });
-    this.#last = { text, answer };
-    return answer;
   }
 }
 
-/** Returns `undefined` unless the bytes are a JSON object. */
-function objectIn(bytes: Uint8Array): object | undefined {
+function withJson({ name, payload }: typeof adminQuery, value: object) {
+  const json = new TextEncoder().encode(JSON.stringify(value));
+  return { kind: 'query', name, payload: new Uint8Array([...payload, ...json]) } as const;
+}
+
+/** Returns `undefined` unless the bytes are JSON. */
+function jsonIn(bytes: Uint8Array): unknown {
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(bytes));
-    return isObject(value) ? value : undefined;
+    return JSON.parse(new TextDecoder().decode(bytes));
   } catch {
     return undefined;
   }
@@ -156,10 +201,10 @@ function objectIn(bytes: Uint8Array): object | undefined {
 
 function silenceText(to: string, { nonce }: AdminRequest, isAcked: boolean): string {
   if (nonce !== undefined) {
-    return `${to} has not confirmed the request. It may have carried it out, or may do so within ${nonceMs / 1_000} s.`;
+    return `${to} has not confirmed the request. It may have carried it out, or may begin to within ${nonceMs / 1_000} s.`;
   }
   const causes = isAcked
-    ? 'It runs 0.17.0 or earlier, its program is blocked, its registry is closed, or it is a shared node without that id'
+    ? 'It runs 0.17.0 or earlier, is stopping or blocked, has closed its registry, or is a shared node without that id'
     : 'It is down or cut off';
   return `${to} does not answer, and has done nothing. ${causes}.`;
 }

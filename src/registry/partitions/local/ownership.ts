@@ -68,6 +68,7 @@ export class Ownership implements RunningServer {
   #restartMs = 0;
   /** Until `planRestart` or a stop, the option `restartMs` applies, unless the instance drains. */
   #isPlanFixed = false;
+  #cancelPlanExpiry: (() => void) | undefined;
   /** The owners that were last checked for shared machines, or `warned`. */
   #checkedOwners: object | 'warned' | undefined;
 
@@ -91,9 +92,25 @@ export class Ownership implements RunningServer {
 
   /** Lets a drain keep the partitions for `restartMs`. Resolves when the instance has published that. */
   async planRestart(restartMs: number, signal: AbortSignal | undefined): Promise<void> {
+    this.#cancelPlanExpiry?.();
     [this.#restartMs, this.#isPlanFixed] = [restartMs, true];
     this.#schedule();
     await abortable(firstValueFrom(this.#upToDate), signal);
+  }
+
+  /** Plans a restart that ends unless a drain begins within `validMs`. The option `restartMs` goes before the default. */
+  async planRestartSoon(restartMsDefault: number, validMs: number): Promise<void> {
+    const published = this.planRestart(this.#options.restartMs || restartMsDefault, undefined);
+    this.#cancelPlanExpiry = this.#options.clock.after(validMs, () => {
+      if (this.#registrations()[0]?.isDraining !== true) this.dropRestartPlan();
+    });
+    await published;
+  }
+
+  dropRestartPlan(): void {
+    this.#cancelPlanExpiry?.();
+    this.#isPlanFixed = false;
+    this.#schedule();
   }
 
   /** Drains the instance, and fails the stop if the remaining servers would lack some of its data. */
@@ -130,6 +147,7 @@ export class Ownership implements RunningServer {
     this.#subscription.unsubscribe();
     this.#cancelReview?.();
     this.#cancelSettling?.();
+    this.#cancelPlanExpiry?.();
     this.#warning.update([], new Set());
     this.reconciler.review(undefined);
     this.#handedOver.next();
