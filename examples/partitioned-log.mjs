@@ -26,7 +26,8 @@ async function joinCluster() {
   // A node that has failed never comes back, so let the supervisor restart the process.
   void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
   if (RPC) await serveRpc(node, { listen: RPC });
-  return createRegistry(node);
+  // Lets `folkmoot partitions` act on this server through any member.
+  return createRegistry(node, { allowRemoteAdmin: true });
 }
 
 // On etcd instead: await (await import('folkmoot/etcd')).connectEtcd({ name, url: 'http://etcd:2379' })

@@ -22,7 +22,8 @@ async function joinCluster() {
   const node = await createNode(options);
   // A node that has failed never comes back, so let the supervisor restart the process.
   void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
-  return createRegistry(node);
+  // Lets `folkmoot maint` act on this server through any member.
+  return createRegistry(node, { allowRemoteAdmin: true });
 }
 
 // On etcd instead: await (await import('folkmoot/etcd')).connectEtcd({ url: 'http://etcd:2379' })

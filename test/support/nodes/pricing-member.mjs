@@ -8,21 +8,26 @@ import { RegistryAgent } from 'folkmoot/http';
 import { createRegistry } from 'folkmoot/registry';
 import { takeOrders } from '../processes/take-orders.mjs';
 
-const [name, seed] = process.argv.slice(2);
+const [name, seed, registryOptions = '{}'] = process.argv.slice(2);
 const node = await createNode({ name, bind: '127.0.0.1:0', seeds: [seed], logger: false });
-const registry = await createRegistry(node);
+const registry = await createRegistry(node, JSON.parse(registryOptions));
 await registry.ready();
 let status = 200;
 let registration;
+let requests = 0;
 
 takeOrders({
   async serve() {
-    const server = createServer((_, response) => response.writeHead(status).end());
+    const server = createServer((_, response) => {
+      requests += 1;
+      response.writeHead(status).end();
+    });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const checks = [{ name: 'ready', ttlMs: 3_600_000, initialStatus: 'passing' }];
     registration = await registry.register('pricing', { port: server.address().port, checks });
   },
   answerWith: (next) => void (status = next),
+  requests: () => requests,
   report: (result) => registration.report('ready', result),
   async call() {
     await registry.waitFor('pricing', { min: 2 });
