@@ -4,7 +4,7 @@
  */
 
 import { errorCode } from '../utils/error-message.ts';
-import { unlessForbidden } from '../system/files/forbidden.ts';
+import { unlessForbidden } from '../utils/forbidden.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;

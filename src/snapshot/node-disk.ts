@@ -6,7 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorCode } from '../utils/error-message.ts';
-import { unlessForbidden } from '../system/files/forbidden.ts';
+import { unlessForbidden } from '../utils/forbidden.ts';
 import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 export const nodeDisk: Disk = {
