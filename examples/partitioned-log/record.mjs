@@ -1,6 +1,6 @@
 // A record is one line, on disk and between servers: a checksum, then key, id, body and time as JSON, with tabs between
 // them. A stored record may lack the time.
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
 const tab = 9;
@@ -47,7 +47,7 @@ export function nameOf(line) {
 
 /** The sum of these numbers identifies a set of records, in any order. Sums of CRCs would collide too easily. */
 export function hashOf(name) {
-  return BigInt(`0x${createHash('sha256').update(name).digest('hex')}`);
+  return BigInt(`0x${hash('sha256', name)}`);
 }
 
 export function hasKey(line, key) {

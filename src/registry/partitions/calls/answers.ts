@@ -5,11 +5,11 @@ import { nameKey } from '../../../model/services/service.ts';
 import { abortable } from '../../../node/abort.ts';
 import type { ServiceInstance } from '../../api.ts';
 import type { Answer, PartitionOrigin, Partitions } from '../api.ts';
-import { identify } from '../claims/peers.ts';
+import type { Peer } from '../claims/peers.ts';
 import type { OwnContext } from '../local/own-context.ts';
 import type { OwnDisk } from '../local/own-disk.ts';
 import { withAskEach } from './ask-each.ts';
-import { encode, parseTicket } from './tickets.ts';
+import { encodeReceipt, parseTicket } from './tickets.ts';
 import type { GroupVersion, Ticket } from './tickets.ts';
 
 /** While a disk hangs, its writes pile up here, although their senders have given up. */
@@ -56,7 +56,7 @@ export class Answers {
     const isAddressee =
       ticket.to === this.#ownKey && nameKey(ticket.service) === nameKey(partitions.service);
     if (!isAddressee || !partitions.holds(partition)) throw this.#notHeldError(partition);
-    if (needsSync(ticket, partitions.holdersOfPartition(partition)))
+    if (needsSync(ticket, this.#options.view.holders.peersOf(partition)))
       partitions.requestSync(partition);
     if (kind === 'write') this.#written.add(partition);
 
@@ -68,7 +68,7 @@ export class Answers {
     if (this.#replacements.get(partition) !== replacements) throw this.#notHeldError(partition);
     const quorumAfter = partitions.quorumOf(partition, asked);
     const quorum = kind === 'catch-up' ? 1 : Math.max(quorumBefore, quorumAfter);
-    return { receipt: encode({ id, quorum, group: this.#groupOf(partition) }), value };
+    return { receipt: encodeReceipt({ id, quorum, group: this.#groupOf(partition) }), value };
   }
 
   async acquire(
@@ -144,7 +144,7 @@ export class Answers {
 }
 
 /** Whether a holder lacks a write: the sender says so, or does not know all holders. */
-function needsSync({ kind, asked }: Ticket, holders: readonly ServiceInstance[]): boolean {
+function needsSync({ kind, asked }: Ticket, holders: readonly Peer[]): boolean {
   if (kind !== 'write') return kind === 'catch-up';
-  return holders.some((holder) => !asked.includes(identify(holder).node));
+  return holders.some(({ node, isUsable }) => isUsable && !asked.includes(node));
 }

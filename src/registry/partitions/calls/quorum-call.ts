@@ -28,12 +28,17 @@ export interface CallOptions<T> extends Pick<Ticket, 'kind' | 'service' | 'parti
   ended(reached: readonly string[], hasMissedOne: boolean): void;
 }
 
+interface ValueReply<T> extends Reply {
+  readonly hasGroup: boolean;
+  readonly value: T;
+}
+
 /** What a call knows of one holder. */
 interface Contact<T> {
   readonly node: string;
   open: number;
   askedAt: number;
-  reply?: Reply & { readonly hasGroup: boolean; readonly value: T };
+  reply?: ValueReply<T>;
   error?: unknown;
 }
 
@@ -56,6 +61,8 @@ export class QuorumCall<T> {
   /** The state is `late` when the result is there, and other holders have yet to reply. */
   #state: 'asking' | 'late' | 'ended' = 'asking';
   #open = 0;
+  /** The latest reply of each holder. */
+  #replies: readonly ValueReply<T>[] = [];
   #cancelTimer: (() => void) | undefined;
 
   constructor(options: CallOptions<T>) {
@@ -84,7 +91,10 @@ export class QuorumCall<T> {
       const asked = [...new Set(holders.map(({ node }) => node))];
       if (attempt > 1 && ageMs >= timeoutMs) throw this.#timeoutError(holders, asked.length);
       const waitMs = Math.min(backOffMs(attempt, retries), timeoutMs - ageMs);
-      this.#cancelTimer = clock.after(waitMs, () => this.#attempt(attempt + 1));
+      this.#cancelTimer = clock.after(waitMs, () => {
+        if (this.#state === 'asking') this.#attempt(attempt + 1);
+        else this.#cancelTimer = clock.after(lateMs, () => this.#end());
+      });
       if (asked.length < holdersMin.withGroup) return;
       const mayWaitForOthers = attempt === 1 || (this.#open > 0 && ageMs < spareMs);
       const spared = mayWaitForOthers ? this.#overloadedAmong(holders) : [];
@@ -103,6 +113,7 @@ export class QuorumCall<T> {
   #overloadedAmong(holders: readonly Holder[]): readonly Holder[] {
     const { openRequests, holdersMin } = this.#options;
     const openOf = ({ process }: Holder): number => openRequests.get(process) ?? 0;
+    if (holders.every((holder) => openOf(holder) < openRequestsMax)) return [];
     const needed = Math.max(majorityOf(holders), holdersMin.withoutGroup);
     const busiest = holders.toSorted((a, b) => openOf(a) - openOf(b)).slice(needed);
     return busiest.filter((holder) => openOf(holder) >= openRequestsMax);
@@ -127,8 +138,10 @@ export class QuorumCall<T> {
       const { receipt, value } = await askWith(ask, to.holder, ticket, context);
       const { quorum, group } = receipt;
       const storedIn = kind === 'write' ? group : undefined;
+      const others = this.#replies.filter((reply) => reply !== contact.reply);
       contact.reply = { node: to.node, asked, quorum, storedIn, hasGroup: Boolean(group), value };
       contact.error = undefined;
+      this.#replies = [...others, contact.reply];
     } catch (error) {
       contact.error = error;
     }
@@ -147,14 +160,12 @@ export class QuorumCall<T> {
   }
 
   #resolveIfQuorum(): void {
-    const { holdersMin, clock } = this.#options;
+    const { holdersMin } = this.#options;
     const quorum = quorumAmong(this.#replies);
     const hasGroup = quorum.every((reply) => reply.hasGroup);
     if (countNodes(quorum) < (hasGroup ? holdersMin.withGroup : holdersMin.withoutGroup)) return;
     this.#state = 'late';
     this.#result.resolve(quorum.map(({ value }) => value));
-    this.#cancelTimer?.();
-    this.#cancelTimer = clock.after(lateMs, () => this.#end());
   }
 
   #end(reason?: unknown): void {
@@ -165,10 +176,6 @@ export class QuorumCall<T> {
       .filter(([, { reply }]) => reply !== undefined && !this.#isOutdated(reply))
       .map(([key]) => key);
     this.#options.ended(reached, reached.length < this.#contacts.size);
-  }
-
-  get #replies(): readonly NonNullable<Contact<T>['reply']>[] {
-    return [...this.#contacts.values()].flatMap(({ reply }) => reply ?? []);
   }
 
   #isOutdated(reply: Reply): boolean {

@@ -1,4 +1,4 @@
-/** The formats of a ticket and its receipt: JSON in Base64url, so that both fit into a header or a URL. */
+/** The formats of a ticket and its receipt. Both fit into a header or a URL. */
 
 import { optionError } from '../../../options/option-error.ts';
 import { isObject, isStrings } from '../../../utils/is-object.ts';
@@ -35,11 +35,17 @@ export interface GroupVersion {
   readonly epoch: number;
 }
 
-/** Both come from the network, so a longer one is refused unread. */
+/** A ticket comes from the network, so a longer one is refused unread. */
 export const ticketLengthMax = 65_536;
+const receiptPattern = /^([\w-]+)\.(\d+)(?:\.(\w+)\.(\d+)\.(-?\d+))?$/;
 
-export function encode(fields: Ticket | Receipt): string {
-  return Buffer.from(JSON.stringify(fields)).toString('base64url');
+export function encodeTicket(ticket: Ticket): string {
+  return Buffer.from(JSON.stringify(ticket)).toString('base64url');
+}
+
+export function encodeReceipt({ id, quorum, group }: Receipt): string {
+  if (group === undefined) return `${id}.${quorum}`;
+  return `${id}.${quorum}.${group.cluster}.${group.era}.${group.epoch}`;
 }
 
 export function parseTicket(text: unknown): Ticket {
@@ -55,9 +61,9 @@ export async function askWith<T>(
   ticket: Ticket,
   { signal, abort }: Omit<AskContext, 'ticket'>,
 ): Promise<{ readonly receipt: Receipt; readonly value: T }> {
-  const answer = await ask(holder, { ticket: encode(ticket), signal, abort });
-  const receipt = isObject(answer) ? decode(answer.receipt) : undefined;
-  if (isReceipt(receipt) && receipt.id === ticket.id) return { receipt, value: answer.value };
+  const answer = await ask(holder, { ticket: encodeTicket(ticket), signal, abort });
+  const receipt = isObject(answer) ? parseReceipt(answer.receipt) : undefined;
+  if (receipt?.id === ticket.id) return { receipt, value: answer.value };
   const remedy = "Return the receipt that the holder's answer has given for this ticket.";
   throw optionError('the result of ask', answer, remedy);
 }
@@ -74,10 +80,16 @@ function decode(text: unknown): unknown {
 function isTicket(fields: unknown): fields is Ticket {
   if (!isObject(fields)) return false;
   const { kind, id, service, partition, to, asked } = fields;
-  const hasAddress = isStrings([id, service, to]) && Number.isSafeInteger(partition);
-  return hasAddress && kinds.some((known) => known === kind) && isStrings(asked);
+  // The receipt repeats the id, and may go into a header.
+  const hasId = typeof id === 'string' && /^[\w-]+$/.test(id);
+  const hasAddress = isStrings([service, to]) && Number.isSafeInteger(partition);
+  return hasId && hasAddress && kinds.some((known) => known === kind) && isStrings(asked);
 }
 
-function isReceipt(fields: unknown): fields is Receipt {
-  return isObject(fields) && Number.isSafeInteger(fields['quorum']);
+function parseReceipt(text: unknown): Receipt | undefined {
+  const match = typeof text === 'string' ? receiptPattern.exec(text) : null;
+  if (match === null) return undefined;
+  const [, id = '', quorum, cluster, era, epoch] = match;
+  if (cluster === undefined) return { id, quorum: Number(quorum) };
+  return { id, quorum: Number(quorum), group: { cluster, era: Number(era), epoch: Number(epoch) } };
 }

@@ -6,7 +6,10 @@ import type { ServiceInstance } from '../../../../../src/registry/api.ts';
 import type { AskContext, QuorumOptions } from '../../../../../src/registry/index.ts';
 import { openRequestsMax } from '../../../../../src/registry/partitions/calls/quorum-call.ts';
 import { quorumCallsMax, Sender } from '../../../../../src/registry/partitions/calls/sender.ts';
-import { encode, parseTicket } from '../../../../../src/registry/partitions/calls/tickets.ts';
+import {
+  encodeReceipt,
+  parseTicket,
+} from '../../../../../src/registry/partitions/calls/tickets.ts';
 import type { Receipt } from '../../../../../src/registry/partitions/calls/tickets.ts';
 import { Time } from '../../../../support/partitions/partitions-fixture.ts';
 
@@ -48,7 +51,7 @@ function senderOf(scripts: Record<string, Script>, listed?: (ms: number) => stri
     calls.push(`${kind} ${holder.id}`);
     signals.push(context.signal);
     const fields = await scripts[holder.id]?.(time, context);
-    const receipt = encode({ id, quorum: kind === 'catch-up' ? 1 : 2, ...fields });
+    const receipt = encodeReceipt({ id, quorum: kind === 'catch-up' ? 1 : 2, ...fields });
     return { receipt, value: holder.id };
   };
   const send = (kind: 'write' | 'read', options?: QuorumOptions) =>

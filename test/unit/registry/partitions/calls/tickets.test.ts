@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import {
-  encode,
+  encodeTicket,
   parseTicket,
   ticketLengthMax,
 } from '../../../../../src/registry/partitions/calls/tickets.ts';
@@ -17,11 +17,11 @@ const ticket: Ticket = {
   to: 'ä &',
   asked: ['ä &'],
 };
-const changed = (fields: object) => encode({ ...ticket, ...fields });
+const changed = (fields: object) => encodeTicket({ ...ticket, ...fields });
 
 it('a ticket fits into a header or a URL, whatever the nodes are called', () => {
-  expect(encode(ticket)).toMatch(/^[\w-]+$/);
-  expect(parseTicket(encode(ticket))).toEqual(ticket);
+  expect(encodeTicket(ticket)).toMatch(/^[\w-]+$/);
+  expect(parseTicket(encodeTicket(ticket))).toEqual(ticket);
 });
 
 it.each([
@@ -30,6 +30,7 @@ it.each([
   ['no JSON', 'nonsense'],
   ['null', Buffer.from('null').toString('base64url')],
   ['too long', changed({ id: 'x'.repeat(ticketLengthMax) })],
+  ['with a line break in its id', changed({ id: 'a\r\nb' })],
   ['of an unknown kind', changed({ kind: 'drop' })],
   ['without a service', changed({ service: 7 })],
   ['without a partition', changed({ partition: '3' })],
