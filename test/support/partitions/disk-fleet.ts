@@ -74,12 +74,14 @@ export class DiskFleet {
     await this.start(disk);
   }
 
-  async start(disk: Disk): Promise<void> {
+  /** `own` is called after `readyMs`, in which the server can hear of the others. */
+  async start(disk: Disk, readyMs = 0): Promise<void> {
     const { count, copies, lagsMs } = this.#options;
     const server = new Server(this.time, disk.name, { count, copies });
     disk.server = server;
     server.change({ epoch: (this.#serial += 1) });
     this.network.join(server, lagsMs[this.disks.indexOf(disk) % lagsMs.length]!);
+    if (readyMs > 0) await this.time.run(readyMs);
     await server.partitions.own(this.#callsOf(disk, server));
   }
 

@@ -5,10 +5,7 @@
  * A partition has one group in each epoch. The disks of one epoch choose the next group by single-decree Paxos (Lamport
  * 1998). A ballot contains its value, and all disks hear each other, so safety needs no leader. A replica votes only when
  * it has sent its records to the next group. From the start of that `sync`, its answers also demand most of that group.
- *
- * The caller must
- * - save a row before it publishes a `promised`, a `voted` or a `whole` of it, and never forget a row;
- * - take requests only while `copy` is `whole`.
+ * Each change of a row is a function of this file, and only `step.ts` calls those.
  */
 
 /** `disk@node`. The disk votes, and the node answers requests. A witness only votes, and has an empty node. */
@@ -84,8 +81,10 @@ export function compareEpochs(a: Row, b: Row): number {
 export function compareBallots(a: Ballot | undefined, b: Ballot | undefined): number {
   const byRound = (a?.round ?? 0) - (b?.round ?? 0);
   if (byRound !== 0 || a?.next === b?.next) return byRound;
-  const [x, y] = [a?.next.join() ?? '', b?.next.join() ?? ''];
-  return Number(x > y) - Number(x < y);
+  const first = a?.next.join() ?? '';
+  const second = b?.next.join() ?? '';
+  if (first === second) return 0;
+  return first < second ? -1 : 1;
 }
 
 /** The rows that these members have published for the same epoch. */
@@ -157,16 +156,50 @@ export function mayStart(self: Member, row: Row): boolean {
   return row.copy === 'none' && row.epoch <= epochs.first && hasDisk(replicasOf(row.group), self);
 }
 
-/** The members that have each record of the earlier epochs. A new copy is acquired from one of them, or more. */
-export function sourcesOf(row: Row): Group {
-  return replicasOf(row.group).filter((member) => !row.missed.includes(member));
+/** The members that have each record of the earlier epochs, unless their copies are among the `lost`. */
+export function sourcesOf(row: Row, lost: Group): Group {
+  return replicasOf(row.group).filter(
+    (member) => !row.missed.includes(member) && !lost.includes(member),
+  );
 }
 
-/** Whether a copy may count as whole. Its `acquire` from `sourcesOf` must have begun in this epoch. */
-export function mayJoin(self: Member, row: Row, received: ReceivedRows): boolean {
-  if (row.copy !== 'none' || row.epoch < epochs.first) return false;
+/**
+ * Those of the `holders` from which this disk may acquire; `undefined` if it must wait. `lost` are members that have
+ * published a lost copy in this epoch. A new copy needs any one of its sources, and a lost one needs all.
+ */
+export function sourcesFor(self: Member, row: Row, holders: Group, lost: Group): Group | undefined {
+  const intact = sourcesOf(row, lost);
+  const sources = holders.filter((holder) => holder !== self && hasDisk(intact, holder));
+  if (row.copy === 'whole' || mayStart(self, row)) return sources;
+  if (row.copy === 'lost') {
+    // A lost copy leaves the group, and joins like a new one. It is restored in place only if too few are intact to vote.
+    if (intact.length >= sendersMinOf(row)) return undefined;
+    return sources.length < intact.length ? undefined : sources;
+  }
+  // An open write may have an answer from the replica with this node's name. It must not count in one epoch with this copy.
+  const replicas = replicasOf(row.group);
+  const isNameTaken = replicas.some((member) => nodeOf(member) === nodeOf(self));
+  if (isNameTaken && replicas.length > 1) return undefined;
+  // With fewer sources, no vote could follow.
+  return row.epoch < epochs.first || sources.length < sendersMinOf(row) ? undefined : sources;
+}
+
+/** A member of a first group has opened its copy. */
+export function start(self: Member, row: Row): Row {
+  return mayStart(self, row) ? { ...row, copy: 'whole' } : row;
+}
+
+/** A new copy counts when its ballot is safe. Its `acquire` from `sourcesFor` must have begun in this epoch. */
+export function join(self: Member, row: Row, received: ReceivedRows): Row {
+  if (row.copy !== 'none' || row.epoch < epochs.first) return row;
   // Promises that name this disk are younger than it is. So it cannot take an old epoch for the current one.
-  return row.promised?.next.includes(self) === true && isSafe(row, received);
+  const mayJoin = row.promised?.next.includes(self) === true && isSafe(row, received);
+  return mayJoin ? { ...row, copy: 'whole' } : row;
+}
+
+/** A lost copy has been acquired from all of `sourcesFor`. A record that only the lost copies had is gone. */
+export function restore(row: Row): Row {
+  return row.copy === 'lost' ? { ...row, copy: 'whole' } : row;
 }
 
 /** The copy is bad, or gone. */
@@ -180,14 +213,19 @@ export function fence(row: Row, received: ReceivedRows): Row {
   return row.isFenced || hasVoted || !isSafe(row, received) ? row : { ...row, isFenced: true };
 }
 
-/** The members of the promised group for which a `sync` counts: if they lose its records, they know that they have. */
-export function receiversOf(row: Row, received: ReceivedRows): Group {
+/** Lowers the fence, so that requests succeed while no vote is possible. A `sync` that has begun no longer counts. */
+export function unfence(row: Row): Row {
+  return row.isFenced ? { ...row, isFenced: false } : row;
+}
+
+/** The members of the promised group for which a `sync` to `reached` counts: if they lose its records, they know that they have. */
+export function receiversOf(row: Row, received: ReceivedRows, reached: Group): Group {
   return replicasOf(row.promised?.next ?? []).filter(
-    (member) => rowsOf([member], row, received)[0]?.copy === 'whole',
+    (member) => hasDisk(reached, member) && rowsOf([member], row, received)[0]?.copy === 'whole',
   );
 }
 
-/** `sent` are those of `receiversOf` that the `sync` has reached. The row must not have changed since that began. */
+/** `sent` is `receiversOf` at the start of the `sync`. The row must not have changed since then. */
 export function vote(row: Row, sent: Group): Row {
   if (!row.isFenced || row.promised === undefined) return row;
   const voted = { ...row.promised, sent: row.copy === 'whole' ? sent : undefined };
@@ -201,13 +239,14 @@ export function quorumOf(self: Member, row: Row, asked: readonly string[]): numb
   const groups = [row.group];
   if (row.voted) groups.push(row.voted.next);
   if (row.isFenced && row.promised) groups.push(row.promised.next);
-  // The others would take this answer for one from the disk that had this node's name before.
+  // The others would take this answer for one from the other disk with this node's name.
   const isOther = (member: Member): boolean => nodeOf(member) === nodeOf(self) && member !== self;
-  if (row.group.some(isOther)) return tooMany;
+  if (groups.some((group) => group.some(isOther))) return tooMany;
   const quorums = groups.map(replicasOf).map((replicas, at) => {
     const needsAll = at === 0 && row.epoch === epochs.inherited;
     const needed = needsAll ? replicas.length : majorityOf(replicas);
-    const strangers = asked.length - replicas.filter((one) => asked.includes(nodeOf(one))).length;
+    const strangers =
+      asked.length - replicas.filter((member) => asked.includes(nodeOf(member))).length;
     return strangers + needed;
   });
   return Math.max(...quorums);

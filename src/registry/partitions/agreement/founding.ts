@@ -3,13 +3,13 @@
  * gives a partition up. The proof of `agreement.ts` does not cover them. Nothing here changes any state.
  */
 
-import { FolkmootError } from '../../../model/error.ts';
 import { rendezvousHash } from '../../lookup/rendezvous.ts';
 import { epochs, unknownRow } from './agreement.ts';
 import type { Row } from './agreement.ts';
-import type { FormerNote, Note } from '../local/disk-note.ts';
+import { isUpgrading } from '../local/note-upgrade.ts';
+import type { NoteUpgrade } from '../local/note-upgrade.ts';
 import type { PartitionView } from '../claims/partition-view.ts';
-import { cannotJoin, dataOf, hasCopyOf, isAlive, nodesOf, shortHashOf } from '../claims/peers.ts';
+import { cannotJoin, dataOf, hasCopyOf, nodesOf } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 import { groupOf, witnessOf } from './proposals.ts';
 
@@ -23,56 +23,32 @@ export interface Founding {
 /** The eras of one step differ by their first groups, so that two servers can give up at the same moment. */
 const erasPerStep = 1_000_000;
 
-/** @throws FolkmootError `ERR_STATE` beside servers with the earlier rules, whose copies no group could account for. */
-export function refuseRollingUpgrade(service: string, view: PartitionView, note?: Note): void {
-  const peers = [...view.holders.peers.values()];
-  if (note?.cluster !== undefined || peers.some(({ claim }) => claim.cluster)) return;
-  const earlier = peers.filter((peer) => peer.claim.hasEarlierRules && isAlive(peer));
-  if (earlier.length === 0) return;
-  const nodes = nodesOf(earlier).sort();
-  const message = `${service} still runs with Folkmoot 0.16.0 or earlier on ${nodes.join(', ')}. Partitions on disks need an upgrade of all servers at once: stop them all, and then start them all with this release, each with its disk.`;
-  throw new FolkmootError('ERR_STATE', message, { state: 'upgrading', nodes });
-}
-
-/** The disks that a note of version 1 names, and that are not listed. An unused disk under such a name does not count. */
-export function missingOf(view: PartitionView, former: FormerNote | undefined): readonly string[] {
-  if (former === undefined) return [];
-  const listed = new Set(
-    Array.from(
-      view.holders.peers.values(),
-      ({ key, claim }) => claim.formerName ?? (dataOf(claim).length > 0 ? shortHashOf(key) : ''),
-    ),
-  );
-  return former.peers.filter((name) => !listed.has(shortHashOf(name)));
-}
-
 /** The cluster that the listed disks would found, if they are enough. It begins when all `signers` have published its id. */
 export function foundingOf(
   view: PartitionView,
-  { count, isUsed, former }: Pick<Note, 'count' | 'isUsed' | 'former'>,
+  { count, isUsed, upgrade }: { count: number; isUsed: boolean; upgrade: NoteUpgrade },
 ): Founding | undefined {
   const { holders, assignment } = view;
   const listed = [...holders.peers.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
-  if (listed.some(({ claim }) => !claim.disk) || missingOf(view, former).length > 0)
+  if (listed.some(({ claim }) => !claim.disk) || upgrade.missingIn(view).length > 0)
     return undefined;
   const isInherited = isUsed || listed.some(({ claim }) => claim.age === 'old');
   // The others begin without an empty disk that cannot sign, as if it were not there.
   const peers = listed.filter(
-    (peer) => !cannotJoin(peer) || dataOf(peer.claim).length > 0 || peer.claim.formerName,
+    (peer) => !cannotJoin(peer) || dataOf(peer.claim).length > 0 || isUpgrading(peer),
   );
   const founders = isInherited
     ? peers
     : [...new Set(assignment.owners.flat())].map(({ peer }) => peer);
   // An owner that is away cannot sign.
   if (founders.some((peer) => !peers.includes(peer))) return undefined;
-  const isUpgrade = peers.some(({ claim }) => claim.formerName !== undefined);
-  if (!isUpgrade && nodesOf(founders).length < assignment.copies) return undefined;
+  if (!peers.some(isUpgrading) && nodesOf(founders).length < assignment.copies) return undefined;
   const rows = Array.from({ length: count }, (_, partition) =>
     isInherited ? inheritedRowOf(partition, view, peers) : firstRowOf(partition, view, peers),
   );
   // An upgrade needs all disks. Files without a note may be a backup that lacks partitions, and the others then serve.
   const vacant = rows.filter(({ epoch }) => epoch === epochs.vacant).length;
-  if (vacant === count || (vacant > 0 && former?.name !== undefined)) return undefined;
+  if (vacant === count || (vacant > 0 && upgrade.needsAllPartitions)) return undefined;
   const id = Math.floor(hashOf(rows) * 2 ** 52).toString(36);
   return { id, rows: new Map(rows.entries()), signers: peers };
 }

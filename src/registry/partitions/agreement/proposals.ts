@@ -87,14 +87,12 @@ function isOutdated(health: GroupHealth): boolean {
   if (row.epoch === epochs.inherited) return isComplete;
   const isWiped = (member: Member): boolean =>
     !health.peerOf(member) && disks.values().some((peer) => nodeOf(peer.member) === nodeOf(member));
-  if (replicas.some((member) => health.isLost(member) || isWiped(member))) return true;
+  if (health.intact.length < replicas.length || replicas.some(isWiped)) return true;
   const isRenamed = ({ member }: Peer): boolean => !replicas.includes(member);
   if (serving.some(isRenamed) || displacedOf(health) !== undefined) return true;
   const owners = health.ownersWith();
   const isCovered = owners.length > 0 && owners.every((owner) => serving.includes(owner));
-  // A holder that keeps no groups is one of the copies, although it never joins.
-  const outside = health.holders.filter(({ claim }) => claim.disk === undefined).length;
-  const hasSurplus = replicas.length + outside > view.assignment.copies || serving.some(isLeaving);
+  const hasSurplus = replicas.length > view.assignment.copies || serving.some(isLeaving);
   return (isCovered && hasSurplus) || (isComplete && hasBetterWitness(health));
 }
 

@@ -1,12 +1,16 @@
-/** The rows of this disk. Keeps the duty that `agreement.ts` leaves to its caller: to save before it publishes. */
+/** The rows of this disk. Changes them only by `step`, and keeps the duty that this leaves to its caller: to save before it publishes. */
 
 import { compareEpochs, unknownRow } from './agreement.ts';
-import type { Row } from './agreement.ts';
+import type { Member, ReceivedRows, Row } from './agreement.ts';
+import { step } from './step.ts';
+import type { DiskState, Input } from './step.ts';
 
 type Rows = ReadonlyMap<number, Row>;
 
 export class RowStore {
   readonly #rows: Map<number, Row>;
+  /** The states in which a running call counts. */
+  readonly #calling = new Map<number, DiskState>();
   #saved: Rows;
   /** The copies that the note on the disk may call whole. A save that runs, or has failed, may have replaced it. */
   #mayBeWhole: Set<number>;
@@ -25,8 +29,19 @@ export class RowStore {
     return this.#rows.get(partition) ?? unknownRow;
   }
 
-  set(partition: number, row: Row): void {
-    this.#rows.set(partition, row);
+  stateOf(partition: number): DiskState {
+    return this.#calling.get(partition) ?? { row: this.rowOf(partition) };
+  }
+
+  /** Returns whether the row has changed. */
+  apply(self: Member, partition: number, received: ReceivedRows, input: Input): boolean {
+    const before = this.stateOf(partition);
+    const state = step(self, before, received, input);
+    if (state.isAcquiring || state.sending) this.#calling.set(partition, state);
+    else this.#calling.delete(partition);
+    if (state.row === before.row) return false;
+    this.#rows.set(partition, state.row);
+    return true;
   }
 
   /** The partitions of which the note on the disk may say something outdated. */

@@ -7,17 +7,17 @@ import type { ServiceInstance } from '../../api.ts';
 import type { Answer, PartitionOrigin, Partitions } from '../api.ts';
 import type { Peer } from '../claims/peers.ts';
 import type { OwnContext } from '../local/own-context.ts';
-import type { OwnDisk } from '../local/own-disk.ts';
+import type { Replication } from '../local/replication.ts';
 import { withAskEach } from './ask-each.ts';
 import { encodeReceipt, parseTicket } from './tickets.ts';
-import type { GroupVersion, Ticket } from './tickets.ts';
+import type { Ticket } from './tickets.ts';
 
 /** While a disk hangs, its writes pile up here, although their senders have given up. */
 export const storingMax = 16_384;
 
 export class Answers {
   readonly #options: OwnContext;
-  readonly #disk: OwnDisk;
+  readonly #replication: Replication;
   /** By partition, the running answers that store data. */
   readonly #storing = new Map<number, Set<Promise<unknown>>>();
   #storingCount = 0;
@@ -29,9 +29,9 @@ export class Answers {
   /** The key of this instance, as of the latest review. */
   #ownKey: string | undefined;
 
-  constructor(options: OwnContext, disk: OwnDisk) {
+  constructor(options: OwnContext, replication: Replication) {
     this.#options = options;
-    this.#disk = disk;
+    this.#replication = replication;
   }
 
   /** Returns the partitions to sync. A server that dies during a write may have reached only some holders. */
@@ -68,7 +68,8 @@ export class Answers {
     if (this.#replacements.get(partition) !== replacements) throw this.#notHeldError(partition);
     const quorumAfter = partitions.quorumOf(partition, asked);
     const quorum = kind === 'catch-up' ? 1 : Math.max(quorumBefore, quorumAfter);
-    return { receipt: encodeReceipt({ id, quorum, group: this.#groupOf(partition) }), value };
+    const group = this.#replication.versionOf(partition);
+    return { receipt: encodeReceipt({ id, quorum, group }), value };
   }
 
   async acquire(
@@ -128,13 +129,6 @@ export class Answers {
   async #beginReplacing(partition: number, signal: AbortSignal): Promise<void> {
     await this.#untilStored(partition, signal);
     this.#replacements.set(partition, (this.#replacements.get(partition) ?? 0) + 1);
-  }
-
-  #groupOf(partition: number): GroupVersion | undefined {
-    const cluster = this.#disk.writer.saved?.cluster;
-    const row = this.#disk.groups?.store.rowOf(partition);
-    if (cluster === undefined || row === undefined) return undefined;
-    return { cluster, era: row.era, epoch: row.epoch };
   }
 
   #notHeldError(partition: number): Error {

@@ -53,15 +53,6 @@ export function authorOf(
   );
 }
 
-export function nodeOfKey(key: string): string {
-  // A key can come from a note, and so be any text.
-  try {
-    return String((JSON.parse(key) as readonly unknown[])[0]);
-  } catch {
-    return key;
-  }
-}
-
 /** Stands for a name in a claim, where room is scarce. */
 export function shortHashOf(name: string): string {
   return Math.floor(rendezvousHash([name]) * 36 ** 6).toString(36);

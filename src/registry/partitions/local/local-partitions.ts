@@ -6,16 +6,20 @@ import type { PartitionEvent, PartitionState } from '../../../machines/partition
 import { existing } from '../../../system/files/replace-file.ts';
 import type { ServiceInstance } from '../../api.ts';
 import { Answers } from '../calls/answers.ts';
-import { badCopyCall, codeOf, hangCode, roomForRows } from '../claims/claim.ts';
-import type { Claim } from '../claims/claim.ts';
+import { badCopyCall, codeOf, hangCode } from '../claims/claim.ts';
+import { AnyCopy } from './any-copy.ts';
+import { GroupReplication } from './group-replication.ts';
 import { callOf, JobQueue } from './job-queue.ts';
 import type { Failure, Job } from './job-queue.ts';
+import { ownClaimOf } from './own-claim.ts';
+import type { OwnClaim } from './own-claim.ts';
 import type { OwnContext } from './own-context.ts';
-import { OwnDisk } from './own-disk.ts';
+import { keepsGroups } from './own-options.ts';
 import type { Peer } from '../claims/peers.ts';
-import type { Layout } from '../placement/placement.ts';
-import { isHolding, isWanted, Policy } from './policy.ts';
+import { isHolding, Policy } from './policy.ts';
 import type { LocalPartition, Self } from './policy.ts';
+import { mixIn } from './replication.ts';
+import type { Replication } from './replication.ts';
 
 /**
  * How long all owners must have held a partition before its hand-over begins. In this time, clients learn of the owners,
@@ -34,7 +38,7 @@ const cooldownMs = 30_000;
 const table = compile(partitionMachine);
 
 export class LocalPartitions {
-  readonly disk: OwnDisk;
+  readonly replication: Replication;
   readonly answers: Answers;
   readonly #options: OwnContext;
   readonly #jobs: JobQueue;
@@ -44,16 +48,19 @@ export class LocalPartitions {
   readonly #called = new Map<number, readonly Peer[]>();
   /** `undefined` while the instance is not registered. */
   #policy: Policy | undefined;
+  #isMixed = false;
 
   constructor(options: OwnContext) {
     this.#options = options;
-    this.disk = new OwnDisk({
+    const Design = keepsGroups(options) ? GroupReplication : AnyCopy;
+    this.replication = new Design({
       ...options,
       isLocal: (partition) => this.#locals.has(partition),
       syncAgain: (partition) => this.#send(partition, { type: 'sync-outdated' }),
-      hasSynced: () => !this.#locals.values().some((one) => this.#policy?.delaysMerge(one)),
+      hasSynced: () => !this.#locals.values().some((local) => this.#policy?.delaysMerge(local)),
+      startHere: (partition) => this.#startHere(partition),
     });
-    this.answers = new Answers(options, this.disk);
+    this.answers = new Answers(options, this.replication);
     this.#jobs = new JobQueue({
       ...options,
       run: (partition, job, signal, makeRoom) => this.#run(partition, job, signal, makeRoom),
@@ -64,105 +71,71 @@ export class LocalPartitions {
 
   /** Follows the view, and tells the machines of the partitions on the disk. */
   start(): void {
-    this.#options.view.changed$.subscribe((changed) => this.disk.groups?.reconsider(changed));
+    this.#options.view.changed$.subscribe((changed) => this.replication.reconsider(changed));
     for (const partition of this.#options.stored ?? []) this.#send(partition, { type: 'stored' });
   }
 
-  /** What this instance should publish. A partition is published as held or surplus until its last `sync` has finished. */
-  get claim(): Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'> {
-    const { disk } = this;
-    const unsynced = new Set(
-      this.where((one) => one.copy === 'bad' || this.#policy?.owesSync(one)),
-    );
-    const isStored = (local: LocalPartition): boolean =>
-      isHolding(local)
-        ? local.copy === 'stored' && unsynced.has(local.partition)
-        : local.copy === 'stored' || local.copy === 'sound';
-    const problemOf = (local: LocalPartition): string | undefined => {
-      const hanging = this.#jobs.hangingJobOf(local.partition);
-      if (local.copy === 'bad') return `${badCopyCall}-${local.fault}`;
-      return hanging === undefined ? this.#failureOf(local) : `${callOf(hanging)}-${hangCode}`;
-    };
-    const failing = this.where((local) => problemOf(local) !== undefined);
-    // Others stand in for a disk that cannot join.
-    const refused = disk.cannotJoin
-      ? this.#all.filter((one) => this.#policy?.isPlacedHere(one))
-      : [];
-    const failure = problemOf(this.#localOf(failing[0] ?? -1));
-    const blocked = this.where((one) => isHolding(one) && disk.groups?.isBlocked(one.partition));
-    const waiting = [...this.withoutSource, ...blocked];
-    const claim = {
-      held: new Set(this.where(({ state }) => state === 'held')),
-      surplus: new Set(this.where((local) => local.state !== 'held' && isHolding(local))),
-      stored: new Set(this.where(isStored)),
-      unsynced,
-      wanted: new Set(this.where(isWanted)),
-      blocked: new Set(waiting.filter((one) => this.#localOf(one).copy)),
-      awaited: disk.awaitedFor(waiting),
-      declined: new Set([...this.where(({ declined }) => declined !== undefined), ...refused]),
-      failing: new Set([...failing, ...refused, ...this.#waitingForNote]),
-      // A bad disk also fails its note, and a note that fails also fails `acquire`.
-      failure:
-        (failure?.startsWith(badCopyCall) ? failure : (disk.writer.failure ?? failure)) ?? '',
-      ...disk.claim,
-    };
-    const { held, surplus, stored, declined, witnessed } = claim;
-    const sizes = [held, surplus, stored, declined, witnessed].map(({ size }) => size);
-    const room = roomForRows(this.#options.count, sizes);
-    return { ...claim, rows: disk.groups?.exchange.pageOf(room) ?? [] };
-  }
-
-  /** The partitions that wait because the note cannot be saved. If no cluster exists, all may be waiting for this disk. */
-  get #waitingForNote(): readonly number[] {
-    const { writer, groups, cannotJoin } = this.disk;
-    if (cannotJoin) return groups === undefined ? this.#all : [...this.#locals.keys()];
-    return writer.failure === undefined ? [] : (groups?.store.unsaved ?? []);
-  }
-
-  get #all(): readonly number[] {
-    return [...Array(this.#options.count).keys()];
+  get claim(): OwnClaim {
+    return ownClaimOf({
+      count: this.#options.count,
+      locals: [...this.#locals.values()].sort((a, b) => a.partition - b.partition),
+      replication: this.replication,
+      policy: this.#policy,
+      problemOf: (local) => this.#problemOf(local),
+    });
   }
 
   /** Whether partitions are still on their way here. One that has no source yet does not count, or no cluster could start. */
   get isAcquiring(): boolean {
     const all = [...this.#locals.values()];
-    if (all.some((one) => !one.declined && this.#policy?.isArriving(one))) return true;
+    if (all.some((local) => !local.declined && this.#policy?.isArriving(local))) return true;
     return all.some(({ declined }) => declined) && all.every(({ state }) => state !== 'held');
   }
 
   /** Whether any owner, here or elsewhere, has yet to replace a missing copy. */
   get isRepairPending(): boolean {
-    return this.#all.some((partition) => this.#policy?.isBeingRepaired(partition));
+    return Array(this.#options.count)
+      .keys()
+      .some((partition) => this.#policy?.isBeingRepaired(partition));
   }
 
   /** The partitions that this instance should acquire, but has no source for, and may not start empty. */
   get withoutSource(): readonly number[] {
-    return this.where((one) => isWanted(one) && this.#policy?.planOf(one) === undefined);
+    return this.where((local) => this.#policy?.lacksSource(local));
   }
 
   /** Those of `withoutSource` whose wait does not end by itself. */
   get withoutData(): readonly number[] {
-    return this.withoutSource.filter((one) => !this.disk.groups?.healthOf(one).isUnderWay);
+    return this.withoutSource.filter((partition) => this.replication.waitOf(partition) === 'data');
   }
 
   /** The partitions that a drain waits for. */
   get toHandOver(): readonly number[] {
-    return this.where((one) => this.#policy?.delaysDrain(one, this.#failureOf(one) !== undefined));
+    return this.where((local) =>
+      this.#policy?.delaysDrain(local, this.#failureOf(local) !== undefined),
+    );
   }
 
   stateOf(partition: number): PartitionState {
     return this.#locals.get(partition)?.state ?? 'absent';
   }
 
-  /** Starts a partition that lacks holders on this instance, from which its owners then fetch it. Returns whether it did. */
-  giveUp(partition: number): boolean {
-    const [local, policy] = [this.#localOf(partition), this.#policy];
-    if (policy === undefined) return false;
+  /** `undefined` if any copy serves. */
+  quorumOf(partition: number, asked: readonly string[]): number | undefined {
+    return this.replication.quorumOf(partition, asked);
+  }
+
+  /** Lets those of the partitions go on that wait, and returns them. */
+  giveUp(partitions: ReadonlySet<number>): readonly number[] {
+    if (partitions.size > 0)
+      this.replication.assertMayGiveUp(partitions.size === this.#options.count);
+    if (this.#policy === undefined) return [];
     this.#options.wake();
-    if (this.disk.followsGroups) return this.disk.giveUp(partition);
-    if (policy.isServed(partition) || isHolding(local)) return false;
-    if (policy.planOf(local)?.origin === 'stored' && local.copy !== 'bad') return false;
-    if (!policy.wants({ ...local, isGivenUp: true })) return false;
+    return [...partitions].filter((partition) => this.replication.giveUp(this.#localOf(partition)));
+  }
+
+  #startHere(partition: number): boolean {
+    if (!this.#policy?.wants({ ...this.#localOf(partition), isGivenUp: true })) return false;
     this.#jobs.want(partition, undefined);
     this.#send(partition, { type: 'assigned' });
     this.#send(partition, { type: 'given-up' });
@@ -174,13 +147,13 @@ export class LocalPartitions {
   reportBadCopy(partition: number, err: unknown): void {
     const { service, log } = this.#options;
     const { copy } = this.#localOf(partition);
-    this.disk.groups?.lose(partition);
+    this.replication.lose(partition);
     this.#options.wake();
     if (copy === undefined || copy === 'bad') return;
     log.error({ service, partition, err }, 'the copy of a partition is bad');
     this.#jobs.want(partition, undefined);
     this.#send(partition, { type: 'damaged', fault: codeOf(err) });
-    this.disk.writer.distrust();
+    this.replication.writer.distrust();
   }
 
   requestSync(partition: number): void {
@@ -194,20 +167,28 @@ export class LocalPartitions {
   review(self: Self | undefined): void {
     if (self === undefined) {
       this.#policy = undefined;
-      this.disk.groups?.exchange.pages.stop();
+      this.replication.stop();
       return this.#jobs.clear();
     }
-    const policy = new Policy(this.#options, this.disk, self);
+    const policy = new Policy(this.#options, this.replication, self);
     this.#policy = policy;
-    this.disk.update(self);
+    this.replication.update(self);
+    this.#reportMix();
     // A final `sync` sends every write, and a second one would wait behind all others.
-    for (const one of this.answers.review(self.key))
-      if (this.stateOf(one) !== 'handing-over') this.requestSync(one);
+    for (const partition of this.answers.review(self.key))
+      if (this.stateOf(partition) !== 'handing-over') this.requestSync(partition);
     for (let partition = 0; partition < this.#options.count; partition += 1) {
       if (this.#locals.has(partition) || policy.isOwner(partition)) this.#review(partition);
     }
     this.#jobs.startDue();
-    this.disk.writer.saveIfDue();
+    this.replication.writer.saveIfDue();
+  }
+
+  #reportMix(): void {
+    const { service, view, log } = this.#options;
+    const err = mixIn(service, view, keepsGroups(this.#options));
+    if (err && !this.#isMixed) log.error({ service, err }, 'instances disagree about startEmpty');
+    this.#isMixed = err !== undefined;
   }
 
   #review(partition: number): void {
@@ -216,11 +197,8 @@ export class LocalPartitions {
     const now = (): LocalPartition => this.#localOf(partition);
     const send = (event: PartitionEvent): boolean => this.#send(partition, event);
     if (now().isGivenUp && policy.isServed(partition)) send({ type: 'found' });
-    const { followsGroups, groups } = this.disk;
-    if (followsGroups && isHolding(now())) {
-      if (policy.isTakenOverWithoutGroups(partition)) groups?.lose(partition);
-      if (!groups?.mayStay(partition) && send({ type: 'outnumbered' })) groups?.withdraw(partition);
-    }
+    const mustWithdraw = isHolding(now()) && !this.replication.mayStay(partition);
+    if (mustWithdraw && send({ type: 'outnumbered' })) this.replication.withdraw(partition);
     if (now().declined && !policy.wants(now())) send({ type: 'excused' });
     do {
       // The machine forgets the sync, so a holder that leaves and returns counts as a change too.
@@ -239,12 +217,12 @@ export class LocalPartitions {
   #run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown {
     const policy = this.#policy as Policy; // Without an instance, there are no jobs.
     this.#called.delete(partition);
-    if (job === 'acquire') return this.#acquire(partition, policy, signal, makeRoom);
+    if (job === 'acquire') return this.#acquire(partition, signal, makeRoom);
     if (job === 'release') return this.#release(partition, policy, signal);
     if (job === 'hand-over') this.#send(partition, { type: 'started' });
     const { others, receivers } = policy.targetsOf(this.#localOf(partition));
     this.#called.set(partition, receivers);
-    this.disk.groups?.syncStarted(partition, receivers);
+    this.replication.syncStarted(partition, receivers);
     this.#send(partition, {
       type: 'sync-started',
       others: others.map(({ process }) => process),
@@ -256,10 +234,9 @@ export class LocalPartitions {
     return this.#localOf(partition).copy === undefined ? existing(synced) : synced;
   }
 
-  #acquire(partition: number, policy: Policy, signal: AbortSignal, makeRoom: () => void): unknown {
+  #acquire(partition: number, signal: AbortSignal, makeRoom: () => void): unknown {
     const { calls, stored } = this.#options;
-    const local = this.#localOf(partition);
-    const plan = policy.planOf(local);
+    const plan = this.replication.planOf(this.#localOf(partition));
     // The last holder has gone since the latest review.
     if (plan === undefined) return this.#jobs.want(partition, undefined);
     const { origin, sources } = plan;
@@ -269,11 +246,8 @@ export class LocalPartitions {
       this.#send(partition, { type: 'loading' });
     }
     const context = { from: instancesOf(sources), origin, signal };
-    const acquire = (): unknown => this.answers.acquire(partition, context);
-    const { groups } = this.disk;
-    if (groups === undefined) return acquire();
-    // So one save and one claim cover many copies.
-    const copied = groups.copy(partition, () => Promise.try(acquire).then(makeRoom), signal);
+    const acquire = (): Promise<void> => this.answers.acquire(partition, context);
+    const copied = this.replication.copy(partition, { acquire, makeRoom, signal });
     return copied.then((counts) => counts || this.#jobs.interrupt(partition));
   }
 
@@ -290,7 +264,7 @@ export class LocalPartitions {
     this.#called.delete(partition);
     if (callOf(job) === 'sync') {
       this.#send(partition, { type: 'synced' });
-      this.disk.groups?.synced(partition);
+      this.replication.synced(partition);
     }
     if (job !== 'sync') this.#send(partition, { type: 'succeeded' });
     this.#review(partition);
@@ -318,6 +292,12 @@ export class LocalPartitions {
     });
   }
 
+  #problemOf(local: LocalPartition): string | undefined {
+    const hanging = this.#jobs.hangingJobOf(local.partition);
+    if (local.copy === 'bad') return `${badCopyCall}-${local.fault}`;
+    return hanging === undefined ? this.#failureOf(local) : `${callOf(hanging)}-${hangCode}`;
+  }
+
   /** The call that keeps failing and its error code, such as `acquire-ENOSPC`. */
   #failureOf({ partition, declined, fault }: LocalPartition): string | undefined {
     if (declined !== undefined) return `acquire-${fault}`;
@@ -335,7 +315,7 @@ export class LocalPartitions {
     const context = step.remembers ? table.remember(before, event) : before;
     if (to === 'absent') this.#locals.delete(partition);
     else this.#locals.set(partition, { ...context, partition, state: to });
-    if ((from === 'absent') !== (to === 'absent')) this.disk.groups?.reconsider([partition]);
+    if ((from === 'absent') !== (to === 'absent')) this.replication.reconsider([partition]);
     if (to === from) return false;
     this.#options.wake();
     this.#options.emit({ partition, from, to });

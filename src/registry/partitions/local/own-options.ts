@@ -130,7 +130,7 @@ function startEmptyOf(
   if (stored.length === 0 && storedCount === undefined) return 'if-new';
   // Only the program knows whether a partition without a file is away, or has never had a record.
   const remedy =
-    "This disk has been used, but has no note. Give 'never' if even empty partitions are in stored. Otherwise give 'always' until each server has started once, so that acquire can create the missing ones.";
+    "This disk has been used, but has no note. Give 'never' if even empty partitions are in stored. Otherwise give 'always' until each server has started once, so that acquire can create the missing ones. Then stop all servers, and drop it.";
   throw optionError('startEmpty', undefined, remedy);
 }
 

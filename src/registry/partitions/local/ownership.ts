@@ -126,7 +126,7 @@ export class Ownership implements RunningServer {
     if (partitions.length > 0) {
       log.warn({ service, partitions }, 'stopping without having handed all partitions over');
     }
-    const policy = new Policy(this.#options, this.reconciler.disk, this.#self);
+    const policy = new Policy(this.#options, this.reconciler.replication, this.#self);
     const abandoned = this.reconciler.where((one) => policy.wouldAbandon(one));
     if (abandoned.length === 0) return;
     const hasLastCopy = abandoned.some((one) => !policy.hasRemainingHolder(one));
@@ -210,7 +210,7 @@ export class Ownership implements RunningServer {
     // The owners that take over are known only when the view has learnt that a planned restart is called off.
     const listedMs = this.#options.view.holders.peers.get(key)?.claim.restartMs ?? 0;
     if (!isRestarting && listedMs > 0) return false;
-    return reconciler.toHandOver.length === 0 && !reconciler.disk.writer.isBusy;
+    return reconciler.toHandOver.length === 0 && !reconciler.replication.writer.isBusy;
   }
 
   /** A deploy goes on when a server is ready. So an unused disk is ready only when it can replace another one. */
@@ -218,7 +218,7 @@ export class Ownership implements RunningServer {
     if (this.#hasFirstPartitions) return;
     const hasBeenPlaced = this.#self?.hasBeenPlaced === true;
     const hasAcquired = hasBeenPlaced && !this.#isStranded && !this.reconciler.isAcquiring;
-    if (!this.reconciler.disk.isNewcomer) {
+    if (!this.reconciler.replication.isNewcomer) {
       this.#hasFirstPartitions = hasAcquired;
     } else if (hasAcquired && this.#canReplaceAnother(claim)) {
       const settled = (): void => void (this.#hasFirstPartitions = true);
@@ -276,7 +276,7 @@ export class Ownership implements RunningServer {
     const isRestarting = isDraining && this.#restartMs > 0;
     const self = { key, node, isDraining, isRestarting, hasBeenPlaced };
     if (!isRestarting) return self;
-    const policy = new Policy(this.#options, this.reconciler.disk, self);
+    const policy = new Policy(this.#options, this.reconciler.replication, self);
     const partitions = this.reconciler.where((one) => policy.forbidsRestart(one));
     if (partitions.length === 0) return self;
     log.warn(

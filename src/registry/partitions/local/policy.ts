@@ -5,14 +5,12 @@ import type {
   PartitionEvent,
   PartitionState,
 } from '../../../machines/partition-machine.ts';
-import { hasDisk, majorityOf } from '../agreement/agreement.ts';
 import type { Assignee } from '../placement/assignment.ts';
-import type { Plan } from '../agreement/group-health.ts';
 import type { Job } from './job-queue.ts';
 import type { OwnContext } from './own-context.ts';
-import type { OwnDisk } from './own-disk.ts';
+import type { Replication } from './replication.ts';
 import type { PartitionView } from '../claims/partition-view.ts';
-import { dataOf, isCertain, isLasting } from '../claims/peers.ts';
+import { isCertain, isLasting } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 
 /** This process's instance. */
@@ -53,16 +51,13 @@ export function isWanted({ state }: LocalPartition): boolean {
 export class Policy {
   readonly #view: PartitionView;
   readonly #hasSync: boolean;
-  /** Whether a partition may start empty although the cluster is not new. */
-  readonly #mayLose: boolean;
-  readonly #disk: OwnDisk;
+  readonly #replication: Replication;
   readonly #self: Self;
 
-  constructor({ view, calls, startEmpty }: OwnContext, disk: OwnDisk, self: Self) {
+  constructor({ view, calls }: OwnContext, replication: Replication, self: Self) {
     this.#view = view;
     this.#hasSync = calls.sync !== false;
-    this.#mayLose = startEmpty === 'always';
-    this.#disk = disk;
+    this.#replication = replication;
     this.#self = self;
   }
 
@@ -74,16 +69,11 @@ export class Policy {
 
   /** Whether the instance should hold a partition, if it is able to. */
   wants(local: LocalPartition): boolean {
-    const { partition, copy, mustFinish, isGivenUp } = local;
+    const { partition, mustFinish, isGivenUp } = local;
     const { isDraining, isRestarting } = this.#self;
-    const { followsGroups, groups } = this.#disk;
-    if (this.#disk.cannotJoin) return false;
+    if (this.#replication.cannotJoin) return false;
     // The owners can fetch only from a holder, so a copy that they need becomes one wherever it lies.
-    const isLastCopy =
-      !isHolding(local) &&
-      (followsGroups
-        ? groups?.isReplica(partition) === true
-        : copy !== undefined && this.#others(partition).length === 0);
+    const isLastCopy = !isHolding(local) && this.#replication.isCountedOn(local);
     if (isDraining) return isLastCopy && !isRestarting && this.#successors(partition).length > 0;
     if (mustFinish || isLastCopy || (isGivenUp && !this.isServed(partition))) return true;
     return this.isPlacedHere(partition);
@@ -93,14 +83,6 @@ export class Policy {
   isPlacedHere(partition: number): boolean {
     const { key } = this.#self;
     return this.#view.assignment.peersOf(partition, key).some((peer) => peer.key === key);
-  }
-
-  /** A group cannot pass a partition to owners that keep no groups. A replica that stops leaves it to them nonetheless. */
-  isTakenOverWithoutGroups(partition: number): boolean {
-    if (!this.#self.isDraining || this.#self.isRestarting) return false;
-    const [successors, holders] = [this.#successors(partition), this.#others(partition)];
-    const hasTaken = (peer: Peer): boolean => !peer.claim.disk && holders.includes(peer);
-    return successors.length > 0 && successors.every(hasTaken);
   }
 
   /** The state of the cluster, as an event of `partitionMachine`. */
@@ -122,59 +104,21 @@ export class Policy {
 
   jobOf(local: LocalPartition): Job | undefined {
     const { state } = local;
-    if (isWanted(local)) return this.planOf(local) === undefined ? undefined : 'acquire';
+    if (isWanted(local)) return this.lacksSource(local) ? undefined : 'acquire';
     if (state === 'replaced' || state === 'handing-over') return 'hand-over';
     if (state === 'releasing') return 'release';
     return this.owesSync(local) ? 'sync' : undefined;
   }
 
-  /**
-   * Whether `acquire` can run, or waits only for the answers of its group. Most of the group is there to answer if a
-   * disk of the same cluster serves the partition. Other holders say nothing about that.
-   */
+  /** Whether `acquire` is due, and has to wait. */
+  lacksSource(local: LocalPartition): boolean {
+    return isWanted(local) && this.#replication.planOf(local) === undefined;
+  }
+
+  /** Whether `acquire` can run, or waits only for the answers of its group. */
   isArriving(local: LocalPartition): boolean {
-    if (!isWanted(local)) return false;
-    if (this.planOf(local) !== undefined) return true;
-    const health = this.#disk.groups?.healthOf(local.partition);
-    if (health === undefined || health.isConfirmed) return false;
-    return this.#usable(local.partition).some(({ member }) => health.peerOf(member));
-  }
-
-  /** Where `acquire` would get its data; `undefined` if it has to wait. */
-  planOf(local: LocalPartition): Plan | undefined {
-    const { partition, copy, isGivenUp } = local;
-    const { followsGroups, groups, member } = this.#disk;
-    if (followsGroups) return groups?.healthOf(partition).planFor(member, copy !== undefined);
-    // A critical holder is a poor source, but a better one than none.
-    const mayBePoor = !isGivenUp && !this.isServed(partition);
-    const sources = mayBePoor ? this.#others(partition) : this.#usable(partition);
-    const origin = sources.length > 0 ? 'holders' : this.#originWithoutSource(local);
-    return origin && { origin, sources };
-  }
-
-  #originWithoutSource({ partition, copy, isGivenUp }: LocalPartition): Plan['origin'] | undefined {
-    if (copy === 'stored' || copy === 'sound') return 'stored';
-    // An empty holder would hide the copy that is left, until that has been sent.
-    const storing = this.#otherPeers.filter(
-      ({ claim }) => claim.stored.has(partition) && !claim.declined.has(partition),
-    );
-    if (isGivenUp && copy === undefined && storing.some(({ isUsable }) => isUsable))
-      return undefined;
-    if (isGivenUp) return 'lost';
-    // Starting empty would hide the data of a holder that is about to return.
-    if (storing.length > 0 || this.#isAwayWith(partition)) return undefined;
-    // A fault of all disks at once may pass, and only `acquire` can find that out.
-    if (copy === 'bad') return 'stored';
-    if (this.#disk.clusterAge.isNew(partition)) return 'new';
-    return this.#mayLose ? 'lost' : undefined;
-  }
-
-  /** Whether another instance is away with a copy, and may still return. */
-  #isAwayWith(partition: number): boolean {
-    const isAway = ({ awaySince, peer }: Assignee): boolean =>
-      awaySince !== undefined && peer.key !== this.#self.key;
-    const away = this.#view.assignment.assignees.values().filter(isAway);
-    return away.some(({ peer }) => dataOf(peer.claim).includes(partition));
+    if (!this.lacksSource(local)) return isWanted(local);
+    return this.#replication.waitOf(local.partition) === 'answers';
   }
 
   /** Whether other instances take a partition's requests. */
@@ -204,11 +148,8 @@ export class Policy {
     // A copy that will be given up needs no more writes, unless it is one of the `copies` that exist for now.
     const isShort = staying.length + Number(state === 'held') < this.#view.assignment.copies;
     const isReplaced = state === 'handing-over' && !this.#self.isRestarting;
-    const row = this.#disk.groups?.store.rowOf(partition);
-    // The `sync` before a vote is for the next group.
-    const next = row?.isFenced ? row.promised?.next : undefined;
     const usual = isShort && !isReplaced ? usable : staying;
-    const receivers = next ? usable.filter(({ member }) => hasDisk(next, member)) : usual;
+    const receivers = this.#replication.receiversForVote(partition, usable) ?? usual;
     return { others: usable, receivers };
   }
 
@@ -243,9 +184,8 @@ export class Policy {
     if (!isRestarting && this.#successors(partition).length === 0) return false;
     if (isHolding(local) || state === 'releasing') return true;
     if (this.jobOf(local) !== undefined) return !isFailing;
-    const { groups } = this.#disk;
-    if (!isRestarting && groups?.isNeeded(partition) && local.copy !== undefined)
-      return groups.healthOf(partition).isAlive;
+    if (!isRestarting && local.copy !== undefined && this.#replication.isNeeded(partition))
+      return this.#replication.canMove(partition);
     if (isRestarting || !this.#isCovered(partition) || !this.#mayRelease(local)) return false;
     return this.#syncingOwners(partition).every(({ claim }) => !claim.failing.has(partition));
   }
@@ -256,7 +196,7 @@ export class Policy {
     // Without `sync`, the data can be rebuilt or lies elsewhere.
     if (!this.#hasSync || copy === undefined) return false;
     if (!this.#otherPeers.some(goesOn)) return false;
-    if (!this.#keepsMajority(partition, goesOn)) return true;
+    if (!this.#replication.keepsMajority(partition, goesOn)) return true;
     return !this.hasRemainingHolder(partition) || (copy !== 'bad' && this.owesSync(local));
   }
 
@@ -268,19 +208,9 @@ export class Policy {
   forbidsRestart(local: LocalPartition): boolean {
     if (!isHolding(local)) return false;
     const lasting = this.#others(local.partition).filter(isLasting);
-    // One of two copies is no quorum, even with a witness.
-    const fewest = this.#disk.followsGroups ? 2 : 1;
-    const isEnough = lasting.length >= Math.max(fewest, this.#view.assignment.copies - 1);
-    return !isEnough || !this.#keepsMajority(local.partition, isLasting);
-  }
-
-  /** Whether a group that counts on this copy has a majority among the other instances that pass the test. */
-  #keepsMajority(partition: number, stays: (peer: Peer) => boolean): boolean {
-    const { groups } = this.#disk;
-    if (groups?.isReplica(partition) !== true) return true;
-    const health = groups.healthOf(partition);
-    const others = health.listed(health.row.group).filter(({ key }) => key !== this.#self.key);
-    return others.filter(stays).length >= majorityOf(health.row.group);
+    const { holdersMin } = this.#replication;
+    const isEnough = lasting.length >= Math.max(holdersMin, this.#view.assignment.copies - 1);
+    return !isEnough || !this.#replication.keepsMajority(local.partition, isLasting);
   }
 
   get #otherPeers(): readonly Peer[] {
@@ -306,8 +236,7 @@ export class Policy {
     // An instance that stops cannot wait for more servers, so it hands over to those that exist.
     const needed = this.#self.isDraining ? 1 : this.#view.assignment.copies;
     if (this.#view.isFrozen || successors.length < needed) return false;
-    const { followsGroups, groups } = this.#disk;
-    if (followsGroups && groups?.isNeeded(partition) !== false) return false;
+    if (this.#replication.isNeeded(partition)) return false;
     return successors.every(({ key }) => certain.some((peer) => peer.key === key));
   }
 

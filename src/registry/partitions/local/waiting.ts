@@ -1,6 +1,8 @@
 /** Says why partitions wait, and how to end that, because only an operator may be able to. */
 
+import { isUpgrading } from './note-upgrade.ts';
 import type { OwnContext } from './own-context.ts';
+import { mixRemedy } from './replication.ts';
 import { cannotJoin, dataOf, nodesOf } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 
@@ -13,11 +15,13 @@ export function foundingText(peers: readonly Peer[], copies: number): string {
   if (claims.some(({ cluster }) => cluster)) return '';
   const unable = peers.filter(cannotJoin).map(({ node }) => node);
   if (unable.length > 0) return `${unable.join(' and ')} cannot save a note: repair such disks`;
-  if (claims.some(({ formerName }) => formerName))
+  const disks = claims.filter(({ disk }) => disk);
+  if (disks.length > 0 && disks.length < claims.length) return `the servers differ: ${mixRemedy}`;
+  if (peers.some(isUpgrading))
     return 'an upgrade needs a copy of each partition: start the missing disks';
   const nodes = nodesOf(peers).length;
   const areUnused = claims.every((claim) => claim.age === 'unknown' && dataOf(claim).length === 0);
-  const areRestored = claims.every(({ disk }) => disk) && claims.some(({ stored }) => stored.size);
+  const areRestored = disks.length > 0 && claims.some(({ stored }) => stored.size);
   if (nodes >= copies || !(areUnused || areRestored)) return '';
   return `a new cluster needs ${copies} servers, and has ${nodes}: start more`;
 }

@@ -63,63 +63,6 @@ describe('a group', () => {
     expect([conditions.includes('stuck'), failing]).toEqual([true, ['b']]);
   });
 
-  it('lets each server stop in a rolling deploy that adds startEmpty: always', async () => {
-    const { start, disk, run, fleet, write, reads, at } = site();
-    await start('abcde');
-    write('a');
-    fleet.startEmpty = 'always';
-    const moving = [];
-    for (const name of 'abcde') {
-      const stop = disk(name).server!.stop();
-      await run(21_000);
-      expect(await stop).toEqual({ isLate: false, error: undefined });
-      fleet.end(disk(name), 'left');
-      await start(name, 10_000);
-      expect(reads(name)).toBe('right right');
-      moving.push(at(name).status()?.counts.moving);
-    }
-    // Only the last replica of a partition has to wait for its own stop.
-    expect(moving.toSpliced(2, 2)).toEqual([0, 0, 0]);
-  });
-
-  it.each([
-    ['abc', 'ab'],
-    ['abcde', 'ab'],
-    ['abcde', 'abcd'],
-    ['abc', 'abc'],
-  ])(
-    'on %s serves again when startEmpty: always is taken back after crashes of %s',
-    async (names, some) => {
-      const { start, crash, run, fleet, write, reads, at } = site();
-      await start(names);
-      write('a');
-      for (const startEmpty of ['always', undefined] as const) {
-        fleet.startEmpty = startEmpty;
-        for (const name of some) await crash(name).then(() => start(name));
-      }
-      await run(10_000);
-      write('a');
-      expect([reads('a'), Object.values(at('a').status()!.counts)]).toEqual([
-        'right right',
-        [0, 0, 0, 0],
-      ]);
-    },
-  );
-
-  it('counts no copy as whole that has served without it', async () => {
-    const { start, crash, fleet, disk } = site();
-    await start('abc');
-    await crash('a');
-    fleet.startEmpty = 'always';
-    await start('a');
-    const { cluster, left, rows } = disk('a').note!;
-    expect([cluster, left, rows.get(0)?.copy]).toEqual([
-      undefined,
-      disk('b').note!.cluster,
-      'lost',
-    ]);
-  });
-
   it('moves off full disks, each of which has a record that the others lack', async () => {
     const { start, disk, fleet } = site();
     await start('abc');

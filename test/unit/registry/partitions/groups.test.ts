@@ -216,26 +216,10 @@ describe('founding', () => {
     expect(at('b').status()?.partitions[0]?.reason).toContain('needs 3 servers, and has 2');
   });
 
-  it('follows a rolling deploy that drops startEmpty: always, during which the records are served', async () => {
-    const { start, crash, write, reads, fleet } = site();
-    fleet.startEmpty = 'always';
-    await start('abc');
-    write('a');
-    fleet.startEmpty = undefined;
-    for (const name of 'abc') {
-      expect(fleet.clusters.size).toBe(0);
-      await crash(name);
-      await start(name);
-      expect(reads(name)).toBe('right right');
-    }
-    expect(fleet.clusters.size).toBe(1);
-  });
-
   it.each([
     ['a held earlier', true],
     ['a held earlier suspect', false],
     ['a held earlier, b held onDisk', false],
-    ['a held', false],
   ])('beside %s is refused: %s', async (see, isRefused) => {
     const scenario = play([{ before: see }]).then(() => '', String);
     expect((await scenario).includes('stop them all')).toBe(isRefused);

@@ -63,11 +63,14 @@ describe('a note', () => {
     expect(encodeNote(note)).toBe(second);
   });
 
-  it('of a disk that has left its cluster keeps its rows', () => {
+  it('of a disk that has left its cluster opens as that of a used disk without an id', () => {
     const text = second.replace('"cluster":', '"left":');
-    const { cluster, left, rows } = parseNote('note', text);
-    expect([cluster, left, rows.size]).toEqual([undefined, 'c1', 4]);
-    expect(encodeNote(parseNote('note', text))).toBe(text);
+    expect(parseNote('note', text)).toEqual({
+      count: 8,
+      isUsed: true,
+      rows: new Map(),
+      nodes: new Map(),
+    });
   });
 
   it('of a later version is refused with its remedy', () => {

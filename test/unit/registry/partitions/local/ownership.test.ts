@@ -3,9 +3,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'vitest';
 
-import { ClusterAge } from '../../../../../src/registry/partitions/local/cluster-age.ts';
 import { jobsPerTurnMax } from '../../../../../src/registry/partitions/local/job-queue.ts';
-import { peerOf } from '../../../../../src/registry/partitions/claims/peers.ts';
 import { play } from '../scenario.ts';
 import type { Step } from '../scenario.ts';
 import { instancesOf, Server, Time } from '../../../../support/partitions/partitions-fixture.ts';
@@ -63,7 +61,10 @@ it('an owner lets the event loop turn between many calls that return at once', a
 
 it('an owner aborts a release when an owner is suspected', async () => {
   const signals: AbortSignal[] = [];
-  const own: Step['own'] = { release: (_, { signal }) => new Promise(() => signals.push(signal)) };
+  const own: Step['own'] = {
+    startEmpty: 'always',
+    release: (_, { signal }) => new Promise(() => signals.push(signal)),
+  };
   await play([
     { own, see: 'a held, b held', self: { weight: 0 } },
     { see: 'a held, b held suspect' },
@@ -143,15 +144,13 @@ it('a second call of own for the same instance is refused', async () => {
 });
 
 it.each([
-  ['a', 2, 'unknown'],
-  ['a held new, b', 2, 'new'],
+  ['', 8, 'unknown'],
+  ['a count8', 8, 'new'],
+  ['a held new count8, b count8', 8, 'new'],
   ['a held new, b', 1, 'old'],
-  ['a held, b', 2, 'old'],
-])('a cluster of %s with %i partitions is %s', (text, count, expected) => {
-  const age = new ClusterAge({ count, foundersMin: 2, isOld: false });
-  age.update(
-    instancesOf(text, 2).map((one) => peerOf(one)!),
-    true,
-  );
-  assert.equal(age.age, expected);
+  ['a held count8, b count8', 8, 'old'],
+])('a cluster beside "%s" with %i partitions is %s', async (see, count, expected) => {
+  const own = { stored: false, startEmpty: 'if-new' } as const;
+  const { server } = await play([{ see, count, own, acquire: 'hangs' }]);
+  assert.equal(server.claim?.age, expected);
 });

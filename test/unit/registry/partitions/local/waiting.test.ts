@@ -29,6 +29,9 @@ it.each<[string, warnings: number, ...Step[]]>([
     assignedAgain,
   ],
 ])('a wait that %s causes %i warnings', async (_, count, ...steps) => {
-  const { server } = await play([{ copies: 3, own: { stored: [] }, ...away(0) }, ...steps]);
+  const { server } = await play([
+    { copies: 3, own: { stored: false, startEmpty: 'never' }, ...away(0) },
+    ...steps,
+  ]);
   expect(server.warnings.filter((text) => text.startsWith('partitions wait'))).toHaveLength(count);
 });

@@ -1,5 +1,49 @@
-// A ballot is [epoch, round, next group]. Any disk may promise it at any time. `faults` limits their number in a run.
-const move = {
+/** What the explorer plays, and the rules without which it must find a fault. */
+
+/**
+ * In a group, `a` is the disk a on the node a, `?a` is that disk as a witness, and `a>x` is that disk on the node x.
+ * `A` is an unused disk on the node a.
+ */
+export interface Scenario {
+  readonly disks: string;
+  readonly group: string;
+  /** Any disk may promise any of these at any time. */
+  readonly ballots: readonly (readonly [epoch: number, round: number, next: string])[];
+  /** The first epoch, by default 1. */
+  readonly epoch?: number;
+  /** Whether the first group has yet to open its copies. */
+  readonly isNew?: boolean;
+  /** The unused disks that run from the start, beside the disk with their node's name. */
+  readonly namesakes?: string;
+  /** What keeps an answer from counting for a copy that is made anew on its node. By default, writes `end in time`. */
+  readonly openWrites?: 'end in time' | 'have receipts' | 'count';
+  readonly answersLate?: boolean;
+  /** Whether a disk may acquire before its ballot is safe. */
+  readonly acquiresEarly?: boolean;
+  /** Whether a disk may publish an epoch that it has not saved. */
+  readonly savesLate?: boolean;
+  /** How many members of the next group a vote may leave out. */
+  readonly skips?: number;
+  /** How many of the faults below may happen in one run. */
+  readonly faults?: number;
+  readonly crashes?: boolean;
+  /** The disks whose copies may turn bad. */
+  readonly damages?: string;
+  /** The disks that an unused one may replace. */
+  readonly wipes?: string;
+  readonly renames?: Readonly<Record<string, string>>;
+  /** A duty that the caller of `step` neglects. */
+  readonly skipsDuty?: 'sync' | 'save a vote' | 'save a promise';
+}
+
+/** Replaces a text of agreement.ts or step.ts, unless the scenario itself breaks the rule. */
+interface Removal {
+  readonly scenario: Scenario;
+  readonly from?: string;
+  readonly to?: string;
+}
+
+const move: Scenario = {
   disks: 'abcd',
   group: 'a b c',
   ballots: [[1, 1, 'a b d']],
@@ -8,7 +52,7 @@ const move = {
   savesLate: true,
   faults: 1,
 };
-const rivals = {
+const rivals: Scenario = {
   disks: 'abc',
   group: 'a b c',
   ballots: [
@@ -18,8 +62,8 @@ const rivals = {
   crashes: true,
   faults: 1,
 };
-const skipped = { disks: 'abc', group: 'a b c', ballots: [[1, 1, 'c']], skips: 1 };
-const witness = {
+const skipped: Scenario = { disks: 'abc', group: 'a b c', ballots: [[1, 1, 'c']], skips: 1 };
+const witness: Scenario = {
   disks: 'abw',
   group: 'a b ?w',
   ballots: [
@@ -29,7 +73,7 @@ const witness = {
   damages: 'ab',
   faults: 1,
 };
-const bad = {
+const bad: Scenario = {
   disks: 'abc',
   group: 'a b c',
   ballots: [
@@ -39,7 +83,7 @@ const bad = {
   damages: 'abc',
   faults: 2,
 };
-const newBad = {
+const newBad: Scenario = {
   disks: 'abc',
   group: 'a b',
   ballots: [[1, 1, 'c']],
@@ -47,14 +91,7 @@ const newBad = {
   faults: 2,
   acquiresEarly: true,
 };
-const wiped = {
-  disks: 'abcAB',
-  group: 'a b c',
-  ballots: [[1, 1, 'A b c']],
-  wipes: 'ab',
-  faults: 2,
-};
-const oldEpoch = {
+const oldEpoch: Scenario = {
   disks: 'abcB',
   group: 'a',
   ballots: [
@@ -65,7 +102,7 @@ const oldEpoch = {
   wipes: 'b',
   faults: 1,
 };
-const back = {
+const back: Scenario = {
   disks: 'abc',
   group: 'a b',
   ballots: [
@@ -75,7 +112,7 @@ const back = {
   ],
   acquiresEarly: true,
 };
-const asleep = {
+const asleep: Scenario = {
   disks: 'abcd',
   group: 'a b d',
   ballots: [
@@ -85,8 +122,8 @@ const asleep = {
   ],
   acquiresEarly: true,
 };
-const inherited = { disks: 'abc', group: 'a b c', epoch: 0, ballots: [[0, 1, 'a b']] };
-const anew = {
+const inherited: Scenario = { disks: 'abc', group: 'a b c', epoch: 0, ballots: [[0, 1, 'a b']] };
+const anew: Scenario = {
   disks: 'abcA',
   group: 'a b c',
   ballots: [
@@ -99,8 +136,33 @@ const anew = {
   faults: 1,
 };
 
-export const scenarios = {
-  'a write with receipts stays open while a copy is made anew': { ...anew, hasReceipts: true },
+const reusedName: Scenario = {
+  ...anew,
+  ballots: [...anew.ballots, [1, 1, 'A b c']],
+  openWrites: 'have receipts',
+};
+const secondInstance: Scenario = {
+  disks: 'aA',
+  group: 'a',
+  ballots: [[1, 1, 'A']],
+  namesakes: 'A',
+  openWrites: 'have receipts',
+  answersLate: true,
+};
+const restored: Scenario = {
+  disks: 'abc',
+  group: 'a b c',
+  ballots: [],
+  damages: 'abc',
+  faults: 2,
+  openWrites: 'have receipts',
+  answersLate: true,
+};
+
+export const scenarios: Record<string, Scenario> = {
+  'a write with receipts stays open while a copy is made anew': reusedName,
+  'a second instance on the node of the only replica': secondInstance,
+  'most copies are lost, and restored in place': restored,
   'one move, with late answers, a crash and unsaved learning': move,
   'two members replaced at once': { disks: 'abcde', group: 'a b c', ballots: [[1, 1, 'a d e']] },
   'three rival ballots': {
@@ -123,7 +185,6 @@ export const scenarios = {
   'two copies and a witness, with rivals': witness,
   'bad copies': bad,
   'a new copy turns bad': newBad,
-  'wiped disks under the same names': wiped,
   'a wiped disk is removed, and then added': {
     disks: 'abcA',
     group: 'a b c',
@@ -167,8 +228,7 @@ export const scenarios = {
   },
 };
 
-// Each either replaces a text in agreement.ts, or breaks a duty of the caller.
-export const removals = {
+export const removals: Record<string, Removal> = {
   'the fence during the sync': {
     scenario: move,
     from: 'if (row.isFenced && row.promised) groups.push(row.promised.next);',
@@ -182,9 +242,9 @@ export const removals = {
     from: 'return strangers + needed;',
     to: 'return needed;',
   },
-  'the sync before a vote': { scenario: move, broken: 'no sync' },
-  'a vote is saved': { scenario: move, broken: 'unsaved vote' },
-  'a promise is saved': { scenario: rivals, broken: 'unsaved promise' },
+  'the sync before a vote': { scenario: { ...move, skipsDuty: 'sync' } },
+  'a vote is saved': { scenario: { ...move, skipsDuty: 'save a vote' } },
+  'a promise is saved': { scenario: { ...rivals, skipsDuty: 'save a promise' } },
   'promises only rise': {
     scenario: rivals,
     from: 'compareBallots(ballot, row.promised) <= 0',
@@ -223,16 +283,25 @@ export const removals = {
     from: "rowsOf([member], row, received)[0]?.copy === 'whole'",
     to: 'true',
   },
-  'a new copy acquires': { scenario: back, broken: 'no acquire' },
-  'it acquires in this epoch': { scenario: asleep, broken: 'old acquire' },
+  'a new copy acquires': { scenario: back, from: 'if (!isAcquiring) return state;' },
+  'it acquires in this epoch': {
+    scenario: asleep,
+    from: 'compareEpochs(row, state.row) === 0 && ',
+  },
   'it waits for promises': {
     scenario: oldEpoch,
     from: '=== true && isSafe(row, received)',
     to: '=== true',
   },
   'a reused name answers too many': {
-    scenario: wiped,
-    from: 'if (row.group.some(isOther)) return tooMany;',
+    scenario: secondInstance,
+    from: 'groups.some(',
+    to: 'groups.slice(1).some(',
+  },
+  'so does the name of the next replica': {
+    scenario: secondInstance,
+    from: 'groups.some(',
+    to: 'groups.slice(0, 1).some(',
   },
   'all inherited copies answer': {
     scenario: inherited,
@@ -243,6 +312,28 @@ export const removals = {
     scenario: inherited,
     from: 'if (row.epoch === epochs.inherited) return replicas.length;',
   },
-  'the epoch in a receipt': { scenario: anew, broken: 'slow write' },
-  'the assumption about slow writes': { scenario: wiped, broken: 'slow write' },
+  'the epoch in a receipt': { scenario: { ...anew, openWrites: 'count' } },
+  'a disk joins after the replica with its name has left': {
+    scenario: reusedName,
+    from: 'if (isNameTaken && replicas.length > 1) return undefined;',
+  },
+  'only a replica is a source': { scenario: asleep, from: ' && hasDisk(intact, holder)' },
+  'a sync counts only for its row': {
+    scenario: move,
+    from: 'sending: undefined',
+    to: 'sending: state.sending',
+  },
+  'a vote names only whom the sync has reached': {
+    scenario: move,
+    from: 'hasDisk(reached, member) && ',
+  },
+  'a copy is restored only if too few are intact': {
+    scenario: restored,
+    from: 'if (intact.length >= sendersMinOf(row)) return undefined;',
+  },
+  'it is restored from all intact copies': {
+    scenario: restored,
+    from: 'sources.length < intact.length',
+    to: 'false',
+  },
 };
