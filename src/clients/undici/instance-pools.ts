@@ -22,6 +22,8 @@ interface InstancePool {
   readonly servername: string | undefined;
   /** `false` if the request forbids HTTP/2, as a caller with undici 6 or 7 does. */
   readonly allowH2: boolean | undefined;
+  /** Lets a new pool take the place of this one. */
+  readonly renew: () => void;
   /** The sequence number of the last request that used the pool. */
   usedBy: number;
 }
@@ -54,7 +56,7 @@ export class InstancePools {
   }
 
   /** The pool for a request to this instance. */
-  for(instance: ServiceInstance, request: InstanceOptions): Pool {
+  for(instance: ServiceInstance, request: InstanceOptions): Pick<InstancePool, 'pool' | 'renew'> {
     const { origin, servername, allowH2 } = request;
     let entry = this.#recent.get(instance);
     if (entry?.origin !== origin || entry.servername !== servername || entry.allowH2 !== allowH2) {
@@ -64,7 +66,7 @@ export class InstancePools {
       this.#recent.set(instance, entry);
     }
     entry.usedBy = this.#requests++;
-    return entry.pool;
+    return entry;
   }
 
   async destroy(reason: Error | null): Promise<void> {
@@ -78,8 +80,20 @@ export class InstancePools {
   #open(key: string, instance: ServiceInstance, request: InstanceOptions): InstancePool {
     const { origin, servername, allowH2 } = request;
     const pool = this.#create(request);
+    const renew = (): void => {
+      if (this.#pools.get(key) === entry) this.#drop(entry);
+    };
     // With spread syntax, V8 would give each entry its own shape, and every request would read its entry slowly.
-    const entry = { key, instance, origin, servername, allowH2, pool, usedBy: 0 };
+    const entry: InstancePool = {
+      key,
+      instance,
+      origin,
+      servername,
+      allowH2,
+      pool,
+      renew,
+      usedBy: 0,
+    };
     this.#count(entry, 1);
     if (this.#pools.size >= Math.max(poolsMax, poolsPerAddressMax * this.#counts.size)) {
       this.#drop(this.#pools.values().reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));

@@ -95,7 +95,11 @@ export class RegistryDispatcher extends Agent {
       return this.#adopt(new Pool(origin, verifyingAddress(given, request)));
     });
     const dispatch = requests.dispatcher(
-      (at, attempt, instance) => pools.for(instance, at).dispatch(at, attempt),
+      (at, attempt, instance) => {
+        const { pool: chosen, renew } = pools.for(instance, at);
+        attempt.renewConnections = renew;
+        return chosen.dispatch(at, attempt);
+      },
       (request, handler) => sendTracked(requests.open, skipClosed(others), request, handler),
     );
     Object.assign(inner, {

@@ -153,6 +153,33 @@ describe.concurrent('a stop', () => {
     expect(one.warnings).toEqual([]);
   });
 
+  it.each([[{ ':status': 201 }], [[':status', '201']]])(
+    'asks an HTTP/2 client for a new connection, beside the headers %j',
+    async (headers) => {
+      await using one = await member();
+      const server = http2
+        .createServer()
+        .on('stream', (stream: http2.ServerHttp2Stream) =>
+          stream.respond(headers, { endStream: true }),
+        );
+      const handedOver = Promise.withResolvers<void>();
+      const handOver = () => handedOver.promise;
+      const served = await one.registry.serve('web', server.listen(0, ip), {
+        ...options,
+        handOver,
+      });
+      const session = http2.connect(`http://${ip}:${portOf(server)}`);
+      const answer = async () => (await once(session.request().resume(), 'response'))[0];
+      expect(await answer()).not.toHaveProperty('folkmoot-draining');
+      const stopping = served.stop();
+      await waitFor(() => one.registry.resolve('web').length === 0);
+      expect(await answer()).toMatchObject({ ':status': 201, 'folkmoot-draining': '1' });
+      handedOver.resolve();
+      session.close();
+      await stopping;
+    },
+  );
+
   it('answers a request whose head is still arriving', async () => {
     await using one = await member();
     const server = await byServe(one.registry, (_, response) => response.end('hello'));

@@ -45,7 +45,7 @@ export class SteadyRequests {
       while (!this.#isEnding) {
         const options = { dispatcher: this.#dispatcher, method: 'POST', body: 'x' } as const;
         // With `request`, undici would hide a refusal by an HTTP/2 server, and send the body again.
-        const response = await fetch(url, options);
+        const response = await fetch(url, { ...options, redirect: 'manual' });
         const text = await response.text();
         if (response.status >= 300) throw new Error(`${response.status} ${text}`);
         this.#answers.push(text);
