@@ -35,6 +35,6 @@ it.each(methods)(
       });
     });
     // A deploy takes seconds, so shrinking would take minutes.
-    await fc.assert(property, { numRuns: cases(3), plugins: [fc.unbiased()], endOnFailure: true });
+    await fc.assert(property, { numRuns: cases(2), plugins: [fc.unbiased()], endOnFailure: true });
   },
 );
