@@ -46,10 +46,18 @@ function untilPrinted(agent: FolkmootAgent, line: string, text: string | RegExp)
   }, patience);
 }
 
+interface ServerSetting {
+  readonly node: object;
+  readonly registry?: object;
+  readonly rpc?: string;
+  /** Whether its `acquire` never ends. */
+  readonly isStuck?: boolean;
+}
+
 /** Owns partitions of `log` in memory, with the build in `root`. It prints each query that its program gets. */
-function startServer(root: string, setting: { node: object; registry?: object; rpc?: string }) {
+function startServer(root: string, setting: ServerSetting) {
   const program = `
-    const { root, node: options, registry: more, rpc } = JSON.parse(process.argv[1]);
+    const { root, node: options, registry: more, rpc, isStuck } = JSON.parse(process.argv[1]);
     const { createNode } = await import(root + '/dist/index.js');
     const { createRegistry } = await import(root + '/dist/registry/index.js');
     const { serveRpc } = await import(root + '/dist/rpc/index.js');
@@ -57,7 +65,7 @@ function startServer(root: string, setting: { node: object; registry?: object; r
     node.query$.subscribe(({ name }) => console.log('query', name));
     const registry = await createRegistry(node, more);
     if (rpc) await serveRpc(node, { listen: rpc });
-    const calls = { acquire() {}, sync() {}, release() {} };
+    const calls = { acquire: () => isStuck && new Promise(() => {}), sync() {}, release() {} };
     await registry.partitions('log', { count: 16 }).own({ ...calls, stored: false });
     console.log('id', (await registry.register('log', { port: 80 })).id);`;
   const input = JSON.stringify({ root: pathToFileURL(root), ...setting });
@@ -192,6 +200,22 @@ it('-restart leaves no plan behind when the server must not stop', async () => {
     stdout: '',
     stderr: expect.stringMatching(/^only must not stop/),
   });
+});
+
+it('-drain fails when the server restarts during the wait', async () => {
+  await using agent = await startAgent();
+  await using resources = new Resources();
+  const seeds = [agent.address];
+  const node = { name: 'leaver', bind: `127.0.0.1:${await freePort('127.0.0.1')}`, seeds };
+  const leaver = resources.add(startServer(present, { node, registry: allowed }));
+  await untilPrinted(agent, 'partitions', 'all in place');
+  resources.add(startServer(present, { node: { name: 'stuck', seeds }, isStuck: true }));
+  await untilPrinted(agent, 'partitions', /^stuck +serving/m);
+  const drain = runAt(agent, 'partitions -drain=leaver');
+  await untilPrinted(agent, 'partitions', /^leaver +draining/m);
+  await leaver.kill();
+  resources.add(startServer(present, { node, registry: allowed }));
+  expect(await drain).toMatchObject(failure('leaver has restarted meanwhile'));
 });
 
 it('an agent that cannot store the change says so, and keeps a stored one across a restart', async () => {

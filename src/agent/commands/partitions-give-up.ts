@@ -34,15 +34,11 @@ async function giveUpOnAny(
   reports: readonly PartitionReport[],
 ): Promise<readonly number[]> {
   const running = new Set(servers.map(({ node }) => node));
-  // The server may be cut off from disks that this agent sees running. It must not give those up.
-  const waiting = reports.filter(
-    ({ conditions, awaited }) =>
-      conditions.includes('no-holder') ||
-      (awaited.length > 0 && !awaited.some((node) => running.has(node))),
-  );
+  const waiting = reports.filter((report) => isSeenWaiting(report, running));
   const partitions = encodeSet(waiting.map(({ partition }) => partition));
   const refusals: string[] = [];
-  for (const { node, id } of [...servers.filter(isFit), ...servers.filter((s) => !isFit(s))]) {
+  const unfit = servers.filter((server) => !isFit(server));
+  for (const { node, id } of [...servers.filter(isFit), ...unfit]) {
     const request = await withNonce(client, node, { action: 'give-up', id, partitions }).catch(
       (error: unknown) => {
         if (!FolkmootError.is(error) || error.details['state'] !== 'refused') throw error;
@@ -55,6 +51,18 @@ async function giveUpOnAny(
     return decodeSet(answer.partitions ?? '', reports.length);
   }
   throw new FolkmootError('ERR_STATE', refusals.join('\n'), { state: 'refused' });
+}
+
+/**
+ * The server may be cut off from disks that this agent sees running, and must not give those up. A partition can also
+ * wait in spite of a holder, if too few copies are left to repair it.
+ */
+export function isSeenWaiting(
+  { conditions, awaited }: Pick<PartitionReport, 'conditions' | 'awaited'>,
+  running: ReadonlySet<string>,
+): boolean {
+  if (conditions.includes('no-holder')) return true;
+  return awaited.length > 0 && !awaited.some((node) => running.has(node));
 }
 
 /** A server that is stopping refuses, and one with a full disk cannot keep the decision. */

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { askOwner } from '../../../src/agent/commands/ask-owner.ts';
-import { giveUpCopies } from '../../../src/agent/commands/partitions-give-up.ts';
+import { giveUpCopies, isSeenWaiting } from '../../../src/agent/commands/partitions-give-up.ts';
 import { restartPlanMs } from '../../../src/model/services/admin-request.ts';
 import type { AdminRequest } from '../../../src/model/services/admin-request.ts';
 import type { RpcClient } from '../../../src/ports/rpc/client/rpc-client.ts';
@@ -106,9 +106,12 @@ it('ends no maintenance by a drain or by its end', async () => {
   await expect(log.askA('drain')).rejects.toThrow('would end the maintenance');
 });
 
-it('gives up for a holder that has lost its quorum', async () => {
+it('gives up the lost disks of servers that run again with empty ones', async () => {
   using log = await start();
-  for (const name of ['b', 'c']) log.cluster.crash(name);
+  for (const name of ['b', 'c']) {
+    log.cluster.crash(name);
+    log.cluster.restart(name);
+  }
   await log.cluster.run(90_000);
   expect(log.status().counts['no-holder']).toBe(count);
   expect(await log.giveUp()).toHaveLength(count);
@@ -161,4 +164,10 @@ it('names no partition to a server that waits for disks which the agent still se
   } as RpcClient;
   expect(await log.cluster.call('agent', () => giveUpCopies(lagging, 'log'))).toEqual([]);
   expect(log.status().counts['no-holder']).toBe(count);
+});
+
+it('names a partition with a holder only if all the disks that it waits for are away', () => {
+  const isNamed = (...awaited: string[]) =>
+    isSeenWaiting({ conditions: ['under-replicated'], awaited }, new Set(['a', 'b']));
+  expect([isNamed('c'), isNamed('b', 'c'), isNamed()]).toEqual([true, false, false]);
 });
