@@ -87,7 +87,9 @@ function goToWanted(shown: PageRoute): void {
   const { top, link } = wanted;
   scrollTo({ top });
   if (link !== undefined) linksTo(link.href)[link.index]?.focus({ preventScroll: true });
-  if (document.querySelector('[aria-busy]') === null) wanted = undefined;
+  // The top needs no loaded view, and each further scroll would force a layout.
+  const isReached = top === 0 && link === undefined;
+  if (isReached || document.querySelector('[aria-busy]') === null) wanted = undefined;
 }
 
 export function useRoute(): PageRoute {

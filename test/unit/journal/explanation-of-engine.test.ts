@@ -122,6 +122,18 @@ describe('the journal of real engines', () => {
     );
   });
 
+  it('explains a restart that nobody has missed', () => {
+    const made = cluster({ registry: true });
+    made.simulation.run(5_000);
+    expect(explained(made, 'n2', 'n5')).not.toContain('restarted');
+    const { since = Infinity } = reasons(made, 'n2', 'n5');
+    made.simulation.crash('n5', { host: true });
+    made.simulation.restart('n5', { via: ['n1'] });
+    made.simulation.run(5_000);
+    expect(explained(made, 'n2', 'n5')).toContain('It restarted before n2 missed it');
+    expect(reasons(made, 'n2', 'n5').since).toBeGreaterThan(since);
+  });
+
   it('explains a dispute about a name', () => {
     const made = cluster();
     made.simulation.start({ id: 'double', name: 'n5', ip: '10.9.9.9' });

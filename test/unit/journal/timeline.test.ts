@@ -138,3 +138,11 @@ it.each([
   expect(new Timeline(journal, 'me').read()).toHaveLength(1);
   expect(reasonsFor(journal, 'web', 'me').since).toBe(1);
 });
+
+it('the start of a status that the journal has dropped follows a clock that is set back', () => {
+  let correctionMs = 0;
+  const journal = new Journal({ journalEntriesMax: 1, correctionMs: () => correctionMs });
+  for (const each of [...arrival('web', 9_000), ...arrival('db', 9_500)]) journal.append(each);
+  correctionMs = -5_000;
+  expect(reasonsFor(journal, 'web', 'me').since).toBe(4_000);
+});
