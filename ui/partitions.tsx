@@ -226,7 +226,7 @@ function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element 
     <tr>
       <th scope="row">Missing</th>
       <td colSpan={2}>{text}</td>
-      <td class="strip">
+      <td class="lack">
         <svg
           viewBox={`0 0 ${status.count} 4`}
           preserveAspectRatio="none"
