@@ -226,7 +226,8 @@ it('an agent that cannot store the change says so, and keeps a stored one across
   await using owner = await startFolkmootAgent({
     name: 'owner',
     flags: [`-join=${agent.address}`],
-    config: { allow_remote_admin: true, data_dir: data, services: [{ service: 'web', port: 80 }] },
+    environment: { FOLKMOOT_ALLOW_REMOTE_ADMIN: 'true' },
+    config: { data_dir: data, services: [{ service: 'web', port: 80 }] },
   });
   await untilPrinted(agent, 'instances web', '1 of 1');
   const enable = 'maint -enable -node=owner -service=web';

@@ -79,7 +79,8 @@ describe.concurrent('the guide', () => {
     const [prices = '', shop = '', ...others] = blocksOf('SERVICES');
     const port = others.find((block) => block.includes('serveRpc'));
     const commands = blocksOf('SERVICES', 'sh').join('');
-    const [enable = '', disable = ''] = commands.match(/(?<=^npx folkmoot )maint -.*/gm) ?? [];
+    const atOwnPort = /(?<=^npx folkmoot )maint -(?!.*-node).*/gm;
+    const [enable = '', disable = ''] = commands.match(atOwnPort) ?? [];
     const [seed, RPC] = [await freeAddress(), await freeAddress()];
     const run = (line: string): string =>
       execSync(`"${process.execPath}" "${root}/dist/agent/main.js" ${line}`, {
