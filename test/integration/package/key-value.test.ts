@@ -59,8 +59,7 @@ it('keeps overwrites and deletes through a lost disk and a crash of all servers'
   for (const key of keys) await call(a, key, { method: 'PUT', body: 'old' });
   if (process.platform === 'linux') {
     const intruder = start({ ...d, DATA: a.DATA });
-    await intruder.ended;
-    expect(intruder.text()).toContain('Another process or service uses it');
+    await waitFor(() => intruder.text().includes('Another process or service uses it'), patience);
   }
   await first[2]!.kill();
   await call(b, 'colour', { method: 'PUT', body: 'blue' });

@@ -28,7 +28,8 @@ it('a rolling update moves no file, and fails no write', async () => {
     const app = cluster.apps.get(name);
     return app !== undefined && readinessOf(app.registry).statusCode === 200;
   };
-  const filesNow = () => Array.from(disks.values(), (disk) => disk.partitions.toSorted().join());
+  const filesNow = () =>
+    Array.from(disks.values(), (disk) => disk.partitions.toSorted((a, b) => a - b).join());
   const isInPlace = () =>
     Object.values(cluster.apps.get('log-0')!.partitions.status()!.counts).every((n) => n === 0);
   await cluster.until(() => nodes.every(isReady));

@@ -133,7 +133,7 @@ export class QuorumCall<T> {
     const ticket = { kind, id: randomUUID(), service, partition, to: to.key, asked };
     const context = { signal: this.#requests.signal, abort: this.abort };
     contact.askedAt = clock.now();
-    this.#countOpen(to, contact, +1);
+    this.#countOpen(to, contact, 1);
     try {
       const { receipt, value } = await askWith(ask, to.holder, ticket, context);
       const { quorum, group } = receipt;
