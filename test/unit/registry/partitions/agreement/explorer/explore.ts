@@ -37,7 +37,7 @@ type Visit = (world: World, disk: number, label: string) => void;
 
 const nobody = 7;
 /** A rule that is taken out can make a scenario endless. */
-const statesMax = 150_000;
+const statesMax = 500_000;
 
 function keyOf({ state, data, isRead, late, request }: World): number {
   return state * 2 ** 24 + (data | (isRead ? 1 << 7 : 0) | (late << 8) | (request << 11));
