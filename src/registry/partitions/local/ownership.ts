@@ -281,7 +281,7 @@ export class Ownership implements RunningServer {
     if (partitions.length === 0) return self;
     log.warn(
       { service, partitions },
-      'handing over in spite of a planned restart: copies are missing',
+      'handing over in spite of a planned restart: too few holders would stay',
     );
     this.#restartMs = 0;
     return { ...self, isRestarting: false };
