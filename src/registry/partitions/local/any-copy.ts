@@ -7,7 +7,7 @@ import type { Peer } from '../claims/peers.ts';
 import type { Assignee } from '../placement/assignment.ts';
 import { NoteWriter } from './note-writer.ts';
 import { isHolding } from './policy.ts';
-import type { LocalPartition, Self } from './policy.ts';
+import type { LocalPartition, Self } from './own-context.ts';
 import type { CopyJob, Replication, ReplicationOptions } from './replication.ts';
 
 export class AnyCopy implements Replication {

@@ -45,8 +45,9 @@ export function parseNote(option: string, text: unknown): Note {
     const remedy = `A later release has written this note, in version ${found}. Run that release, or delete the note.`;
     throw optionError(option, text, remedy);
   }
-  const note =
-    found === 1 ? fromVersion1(written) : found === 2 ? fromVersion2(written) : undefined;
+  const first = found === 1 ? fromVersion1(written) : undefined;
+  if (first !== undefined) return { ...first, rows: new Map(), nodes: new Map() };
+  const note = found === 2 ? fromVersion2(written) : undefined;
   if (note !== undefined) return note;
   const remedy = 'Give the latest text that saveNote has got, or undefined if there is none.';
   throw optionError(option, text, remedy);

@@ -15,7 +15,7 @@ import type { Peer } from '../claims/peers.ts';
 import type { Note } from './disk-note.ts';
 import { NoteUpgrade } from './note-upgrade.ts';
 import { NoteWriter } from './note-writer.ts';
-import type { LocalPartition, Self } from './policy.ts';
+import type { LocalPartition, Self } from './own-context.ts';
 import type { Replication, ReplicationOptions } from './replication.ts';
 import { foundingText } from './waiting.ts';
 

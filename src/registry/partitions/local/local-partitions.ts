@@ -13,11 +13,10 @@ import { callOf, JobQueue } from './job-queue.ts';
 import type { Failure, Job } from './job-queue.ts';
 import { ownClaimOf } from './own-claim.ts';
 import type { OwnClaim } from './own-claim.ts';
-import type { OwnContext } from './own-context.ts';
+import type { LocalPartition, OwnContext, Self } from './own-context.ts';
 import { keepsGroups } from './own-options.ts';
 import type { Peer } from '../claims/peers.ts';
 import { isHolding, Policy } from './policy.ts';
-import type { LocalPartition, Self } from './policy.ts';
 import { mixIn } from './replication.ts';
 import type { Replication } from './replication.ts';
 

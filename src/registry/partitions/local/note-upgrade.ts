@@ -11,7 +11,6 @@ import type { Claim, DiskClaim } from '../claims/claim.ts';
 import type { PartitionView } from '../claims/partition-view.ts';
 import { dataOf, isAlive, nodesOf, shortHashOf } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
-import type { Note } from './disk-note.ts';
 import { isCount, isListOf, isOptional, isText } from './json-checks.ts';
 import type { Unchecked } from './json-checks.ts';
 
@@ -25,8 +24,14 @@ export interface FormerNote {
   readonly whole: readonly number[];
 }
 
+interface Version1 {
+  readonly count: number;
+  readonly isUsed: boolean;
+  readonly former: FormerNote | undefined;
+}
+
 /** Each of `groups` is a partition, followed by indices of `members`. `founders` is set while a cluster is being created. */
-export function fromVersion1(written: Unchecked): Note | undefined {
+export function fromVersion1(written: Unchecked): Version1 | undefined {
   const { member: name, count, founders, members, groups } = written ?? {};
   if (!isCount(count) || !isOptional(name, isText) || !isStrings(members)) return undefined;
   const isEntry = (entry: unknown): entry is readonly [number, ...number[]] =>
@@ -36,7 +41,7 @@ export function fromVersion1(written: Unchecked): Note | undefined {
   if (!isListOf(groups, isEntry) || !isStrings(founders ?? [])) return undefined;
   const former = { name, peers: members, whole: groups.map(([partition]) => partition) };
   const isUsed = founders === undefined || groups.length > 0;
-  return { count, isUsed, former: isUsed ? former : undefined, rows: new Map(), nodes: new Map() };
+  return { count, isUsed, former: isUsed ? former : undefined };
 }
 
 export function isFormer(former: unknown): former is FormerNote {
@@ -45,7 +50,11 @@ export function isFormer(former: unknown): former is FormerNote {
 }
 
 /** @throws FolkmootError `ERR_STATE` beside servers with the earlier rules, whose copies no group could account for. */
-export function refuseRollingUpgrade(service: string, view: PartitionView, note?: Note): void {
+export function refuseRollingUpgrade(
+  service: string,
+  view: PartitionView,
+  note?: { readonly cluster?: string | undefined },
+): void {
   const peers = [...view.holders.peers.values()];
   if (note?.cluster !== undefined || peers.some(({ claim }) => claim.cluster)) return;
   const earlier = peers.filter((peer) => peer.claim.hasEarlierRules && isAlive(peer));

@@ -4,7 +4,8 @@ import { badCopyCall, roomForRows } from '../claims/claim.ts';
 import type { Claim } from '../claims/claim.ts';
 import type { Layout } from '../placement/placement.ts';
 import { isHolding, isWanted } from './policy.ts';
-import type { LocalPartition, Policy } from './policy.ts';
+import type { LocalPartition } from './own-context.ts';
+import type { Policy } from './policy.ts';
 import type { Replication } from './replication.ts';
 
 export type OwnClaim = Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'>;

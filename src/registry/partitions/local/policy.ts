@@ -1,34 +1,13 @@
 /** Decides what this process's instance should do with a partition. Nothing here changes any state. */
 
-import type {
-  PartitionContext,
-  PartitionEvent,
-  PartitionState,
-} from '../../../machines/partition-machine.ts';
+import type { PartitionEvent } from '../../../machines/partition-machine.ts';
 import type { Assignee } from '../placement/assignment.ts';
 import type { Job } from './job-queue.ts';
-import type { OwnContext } from './own-context.ts';
+import type { LocalPartition, OwnContext, Self } from './own-context.ts';
 import type { Replication } from './replication.ts';
 import type { PartitionView } from '../claims/partition-view.ts';
 import { isCertain, isLasting } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
-
-/** This process's instance. */
-export interface Self {
-  readonly key: string;
-  readonly node: string;
-  readonly isDraining: boolean;
-  /** Whether the drain is for a planned restart, which keeps the data. */
-  readonly isRestarting: boolean;
-  /** Whether the instance has ever counted for placement. Until then, it cannot know which partitions it owns. */
-  readonly hasBeenPlaced: boolean;
-}
-
-/** One partition on this instance: a snapshot of its `partitionMachine`. */
-export interface LocalPartition extends PartitionContext {
-  readonly partition: number;
-  readonly state: PartitionState;
-}
 
 /** The other usable holders of a partition, and those of them that a `sync` sends to. */
 export interface SyncTargets {

@@ -8,8 +8,7 @@ import type { PartitionView } from '../claims/partition-view.ts';
 import { isAlive, nodesOf } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 import type { NoteWriter } from './note-writer.ts';
-import type { OwnContext } from './own-context.ts';
-import type { LocalPartition, Self } from './policy.ts';
+import type { LocalPartition, OwnContext, Self } from './own-context.ts';
 
 export interface ReplicationOptions extends OwnContext {
   /** Whether this instance has or wants a copy. */
