@@ -100,11 +100,16 @@ const { random } = Math;
 beforeEach(() => void (Math.random = () => 0.5));
 afterEach(() => void (Math.random = random));
 
+/** Both properties draw the same scenarios, so each is played only once. */
+const outcomes = new Map<string, Promise<Outcome>>();
+
 /** Returns the sums of all scenarios. */
 async function assertNone(faults: 'staleReads' | 'needlessWaits'): Promise<Outcome['counts']> {
   const sums = { reads: 0, failedReads: 0, majorities: 0, allowedStops: 0, merges: 0 };
   const property = fc.property<[QuorumScenario]>(scenarios, async (scenario) => {
-    const outcome = await playQuorumScenario(scenario);
+    const outcome = await outcomes.getOrInsertComputed(JSON.stringify(scenario), () =>
+      playQuorumScenario(scenario),
+    );
     for (const name of Object.keys(sums) as (keyof typeof sums)[])
       sums[name] += outcome.counts[name];
     expect(outcome[faults].slice(0, 1)).toEqual([]);
