@@ -23,6 +23,8 @@ export interface CallOptions<T> extends Pick<Ticket, 'kind' | 'service' | 'parti
   readonly clock: Clock;
   /** By process, the open requests of all calls of the service. */
   readonly openRequests: Map<string, number>;
+  /** By process, the one call that may have several requests open there. */
+  readonly repeaters: Map<string, object>;
   holders(): readonly Holder[];
   /** Called once, after the last request. `reached` has the keys of the holders that have replied. */
   ended(reached: readonly string[], hasMissedOne: boolean): void;
@@ -101,7 +103,7 @@ export class QuorumCall<T> {
       for (const holder of holders) {
         const unasked = { node: holder.node, open: 0, askedAt: 0 };
         const contact = this.#contacts.getOrInsert(holder.key, unasked);
-        if (spared.includes(holder) || !this.#isDue(contact, asked)) continue;
+        if (spared.includes(holder) || !this.#isDue(holder, contact, asked)) continue;
         void this.#ask(holder, contact, asked); // Never rejects.
       }
     } catch (error) {
@@ -119,19 +121,29 @@ export class QuorumCall<T> {
     return busiest.filter((holder) => openOf(holder) >= openRequestsMax);
   }
 
-  #isDue({ open, askedAt, reply }: Contact<T>, asked: readonly string[]): boolean {
+  #isDue(holder: Holder, contact: Contact<T>, asked: readonly string[]): boolean {
+    const { open, reply } = contact;
     if (this.#state !== 'asking') return false;
-    if (open > 0) return this.#options.clock.now() - askedAt >= hangMs * 2 ** (open - 1);
+    if (open > 0) return this.#mayRepeat(holder, contact);
     if (reply === undefined) return true;
     // Only a move repeats what has succeeded, or the retries for one full disk would fill the others.
     const isMoving = reply.quorum > majorityOf(asked) || reply.asked.join() !== asked.join();
     return isMoving || this.#isOutdated(reply);
   }
 
+  /** The holder may only be overloaded. If all calls repeated their requests, it would never recover. */
+  #mayRepeat({ process }: Holder, { open, askedAt }: Contact<T>): boolean {
+    const { clock, repeaters } = this.#options;
+    const hangs = clock.now() - askedAt >= hangMs * 2 ** (open - 1);
+    return hangs && (repeaters.get(process) ?? this) === this;
+  }
+
   async #ask(to: Holder, contact: Contact<T>, asked: readonly string[]): Promise<void> {
     const { kind, service, partition, ask, clock } = this.#options;
     const ticket = { kind, id: randomUUID(), service, partition, to: to.key, asked };
     const context = { signal: this.#requests.signal, abort: this.abort };
+    const isRepeat = contact.open > 0;
+    if (isRepeat) this.#options.repeaters.set(to.process, this);
     contact.askedAt = clock.now();
     this.#countOpen(to, contact, 1);
     try {
@@ -146,8 +158,14 @@ export class QuorumCall<T> {
       contact.error = error;
     }
     this.#countOpen(to, contact, -1);
+    if (isRepeat) this.#endRepeats(to.process);
     if (this.#state === 'asking') this.#resolveIfQuorum();
     if (this.#state === 'late' && this.#open === 0) this.#end();
+  }
+
+  #endRepeats(process: string): void {
+    const { repeaters } = this.#options;
+    if (repeaters.get(process) === this) repeaters.delete(process);
   }
 
   #countOpen({ process }: Holder, contact: Contact<T>, change: number): void {
@@ -172,6 +190,7 @@ export class QuorumCall<T> {
     this.#state = 'ended';
     this.#cancelTimer?.();
     if (this.#open > 0) this.#requests.abort(reason);
+    for (const process of this.#options.repeaters.keys()) this.#endRepeats(process);
     const reached = [...this.#contacts]
       .filter(([, { reply }]) => reply !== undefined && !this.#isOutdated(reply))
       .map(([key]) => key);

@@ -20,7 +20,7 @@ export interface SenderOptions {
   holdersOf(partition: number): readonly Holder[];
 }
 
-type Plan<T> = Omit<CallOptions<T>, 'service' | 'clock' | 'openRequests'>;
+type Plan<T> = Omit<CallOptions<T>, 'service' | 'clock' | 'openRequests' | 'repeaters'>;
 
 export const quorumCallsMax = 16_384;
 const timeoutMsDefault = 30_000;
@@ -32,6 +32,7 @@ export class Sender {
   /** The calls that have no result yet. */
   readonly #calls = new Set<Pick<QuorumCall<unknown>, 'abort'>>();
   readonly #openRequests = new Map<string, number>();
+  readonly #repeaters = new Map<string, object>();
   /** By partition and reached holders, the catch-ups that wait or run, each with the latest write that it has yet to cover. */
   readonly #catchUps = new Map<string, { missed: AskHolder<unknown> | undefined }>();
 
@@ -76,7 +77,13 @@ export class Sender {
 
   async #run<T>(plan: Plan<T>, signal?: AbortSignal): Promise<T[]> {
     const { service, clock } = this.#options;
-    const call = new QuorumCall({ ...plan, service, clock, openRequests: this.#openRequests });
+    const call = new QuorumCall({
+      ...plan,
+      service,
+      clock,
+      openRequests: this.#openRequests,
+      repeaters: this.#repeaters,
+    });
     const onAbort = (): void => call.abort(signal?.reason);
     this.#calls.add(call);
     signal?.addEventListener('abort', onAbort);

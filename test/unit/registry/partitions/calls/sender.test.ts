@@ -140,6 +140,25 @@ describe('a write', () => {
     expect((await play('write', { a: ok, b: inTurn(silent, ok) })).result).toBe('ab at 5200');
     expect((await play('write', { a: ok, b: silent })).calls.match(/write b/g)).toHaveLength(3);
   });
+
+  it('adds at most one request to the queue of an overloaded holder', async () => {
+    const { time, send, countOf } = senderOf({ a: ok, b: after(9_000) });
+    const writes = Array.from({ length: 50 }, () => send('write'));
+    await time.run(10_000);
+    expect(new Set(await Promise.all(writes))).toEqual(new Set(['ab at 9000']));
+    expect(countOf('write b')).toBe(51);
+  });
+
+  it('lets the next call repeat when a repeat has its answer, or its call has ended', async () => {
+    const { time, send } = senderOf({ a: ok, b: inTurn(silent, silent, silent, silent, ok) });
+    const writes = [send('write', { timeoutMs: 6_000 }), send('write'), send('write')];
+    await time.run(10_000);
+    expect(await Promise.all(writes)).toEqual([
+      expect.stringContaining('no quorum'),
+      'ab at 6200',
+      'ab at 6200',
+    ]);
+  });
 });
 
 describe('a read', () => {
