@@ -2,6 +2,7 @@
 
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 
+import { formatAddress, unmapIp } from '../../model/addresses/address.ts';
 import { drainingHeader } from '../../model/services/draining-header.ts';
 import type { Interceptor, Traffic } from './traffic.ts';
 
@@ -13,12 +14,14 @@ export function drainingInterceptor(traffic: Traffic): Interceptor {
 }
 
 function addHeader(stream: ServerHttp2Stream): void {
+  const { localAddress = '', localPort = 0 } = stream.session?.socket ?? {};
+  const address = formatAddress({ ip: unmapIp(localAddress), port: localPort });
   const respond = stream.respond.bind(stream);
   stream.respond = (headers?: OutgoingHttpHeaders | readonly string[], options?: object) => {
     // Node.js also takes a flat list of names and values.
     const extended = Array.isArray(headers)
-      ? [...(headers as string[]), drainingHeader, '1']
-      : { ...(headers as OutgoingHttpHeaders), [drainingHeader]: '1' };
+      ? [...(headers as string[]), drainingHeader, address]
+      : { ...(headers as OutgoingHttpHeaders), [drainingHeader]: address };
     respond(extended, options);
   };
 }

@@ -168,12 +168,13 @@ describe.concurrent('a stop', () => {
         ...options,
         handOver,
       });
-      const session = http2.connect(`http://${ip}:${portOf(server)}`);
+      const address = `${ip}:${portOf(server)}`;
+      const session = http2.connect(`http://${address}`);
       const answer = async () => (await once(session.request().resume(), 'response'))[0];
       expect(await answer()).not.toHaveProperty('folkmoot-draining');
       const stopping = served.stop();
       await waitFor(() => one.registry.resolve('web').length === 0);
-      expect(await answer()).toMatchObject({ ':status': 201, 'folkmoot-draining': '1' });
+      expect(await answer()).toMatchObject({ ':status': 201, 'folkmoot-draining': address });
       handedOver.resolve();
       session.close();
       await stopping;
