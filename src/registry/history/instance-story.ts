@@ -18,6 +18,7 @@ export class InstanceStory {
   readonly happened: Repeated[] = [];
   #last: InstanceEvent;
   #hasPassed = true;
+  #hasReplacedCritical = false;
 
   constructor(first: InstanceEvent) {
     this.#last = first;
@@ -27,9 +28,9 @@ export class InstanceStory {
     return this.#last;
   }
 
-  /** False if the instance came with a critical check, which has not passed since. */
-  get hasPassed(): boolean {
-    return this.#hasPassed;
+  /** Whether a process came with a critical check, and has not passed. A roll-back under the same name must not hide that. */
+  get hasFailedStart(): boolean {
+    return !this.#hasPassed || this.#hasReplacedCritical;
   }
 
   get restarts(): number {
@@ -41,6 +42,7 @@ export class InstanceStory {
     const kind = this.#kindOf(given, event);
     const isReturn = kind === 'restarted' || kind === 'came-back';
     if (isReturn) {
+      this.#hasReplacedCritical ||= !this.#hasPassed;
       this.happened.length =
         this.happened.findLastIndex((past) => !impliedByReturn.has(past.kind)) + 1;
     }

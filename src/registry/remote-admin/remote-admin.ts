@@ -23,6 +23,7 @@ import type { NodeInternals } from '../../node/internals.ts';
 import { errorMessage } from '../../utils/error-message.ts';
 import { paceOf } from '../callers/member-callers.ts';
 import type { Clock } from '../clock.ts';
+import { encodeSet } from '../partitions/claims/set-codec.ts';
 import { Nonces } from './nonces.ts';
 
 /** The process that has the services. */
@@ -156,6 +157,8 @@ export class RemoteAdmin {
       // The cast is safe: the registry names the owner in its constructor.
       const answer = await (this.#owner as Owner).carryOut(request, through);
       log.warn({ through, ...request }, 'an admin request was carried out');
+      // A give-up that found no waiting partition would read as a loss of data.
+      if (answer.partitions === encodeSet([])) return answer;
       this.#announce(request, through).catch((err: unknown) => {
         log.warn({ err }, 'the members could not be told of an admin request');
       });

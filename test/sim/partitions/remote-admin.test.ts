@@ -171,3 +171,13 @@ it('names a partition with a holder only if all the disks that it waits for are 
     isSeenWaiting({ conditions: ['under-replicated'], awaited }, new Set(['a', 'b']));
   expect([isNamed('c'), isNamed('b', 'c'), isNamed()]).toEqual([true, false, false]);
 });
+
+it('keeps a give-up that has found nothing to give up out of the history', async () => {
+  using log = await start();
+  await log.askA('give-up');
+  await log.askA('undrain');
+  const steps = log.cluster.apps.get('agent')!.registry.history.timeline({ max: 9 }).read();
+  expect(steps.map(({ text }) => text).filter((text) => text.includes('request'))).toEqual([
+    expect.stringContaining('to end a drain'),
+  ]);
+});
