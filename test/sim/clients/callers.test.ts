@@ -97,6 +97,16 @@ it.each([
   expect(await read()).toEqual([]);
 });
 
+it('names a server that had lost its calls before it turned very slow', async () => {
+  const { cluster, bad } = await startPricing({ callers: 1, answerMs: 20 });
+  using _ = cluster;
+  bad.answerMs = 35;
+  await cluster.run(10_000);
+  bad.answerMs = 200;
+  await cluster.run(20_000);
+  expect(await avoidedIn(cluster)).toMatchObject([{ callers: [{ reason: 'slow' }] }]);
+});
+
 it('gives the age of the present incident, and not of an earlier one', async () => {
   const { cluster, bad } = await startPricing({ callers: 1 });
   using _ = cluster;
