@@ -17,6 +17,8 @@ export interface Failure {
 export interface JobQueueOptions extends OwnContext {
   /** After `makeRoom`, the job goes on, but no longer counts towards the limit, or as a call that hangs. */
   run(partition: number, job: Job, signal: AbortSignal, makeRoom: () => void): unknown;
+  /** Whether a due job must leave its place to others for now. Call `startDue` when that may have ended. */
+  mustWait(partition: number, job: Job): boolean;
   succeeded(partition: number, job: Job): void;
   failed(partition: number, failure: Failure): void;
 }
@@ -55,6 +57,11 @@ export class JobQueue {
     return this.#wanted.get(partition)?.failure;
   }
 
+  /** Whether a call for the partition runs, or has failed. */
+  hasBegun(partition: number): boolean {
+    return this.#running.has(partition) || this.failureOf(partition) !== undefined;
+  }
+
   hangingJobOf(partition: number): Job | undefined {
     return this.#hanging.get(partition);
   }
@@ -83,10 +90,10 @@ export class JobQueue {
 
   /** Starts as many due jobs as the limit allows. */
   startDue(): void {
-    for (const lane of this.#lanes.values()) {
+    for (const [job, lane] of this.#lanes) {
       for (const partition of lane.due) {
         if (lane.running.size >= this.#options.concurrency) break;
-        if (this.#running.has(partition)) continue;
+        if (this.#running.has(partition) || this.#options.mustWait(partition, job)) continue;
         if (!this.#mayStart()) return;
         lane.due.delete(partition);
         void this.#run(partition, this.#wanted.get(partition) as Wanted); // Never rejects.

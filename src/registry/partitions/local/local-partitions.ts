@@ -17,7 +17,7 @@ import type { LocalPartition, OwnContext, Self } from './own-context.ts';
 import { keepsGroups } from './own-options.ts';
 import type { Peer } from '../claims/peers.ts';
 import { isHolding, Policy } from './policy.ts';
-import { mixIn } from './replication.ts';
+import { isOutvoted, mixIn } from './replication.ts';
 import type { Replication } from './replication.ts';
 
 /**
@@ -39,6 +39,8 @@ const table = compile(partitionMachine);
 export class LocalPartitions {
   readonly replication: Replication;
   readonly answers: Answers;
+  /** Whether most running servers have the other design, so that this one can serve nothing with them. */
+  isStray = false;
   readonly #options: OwnContext;
   readonly #jobs: JobQueue;
   /** The partitions that are not `absent`. Only `#send` changes them. */
@@ -47,6 +49,8 @@ export class LocalPartitions {
   readonly #called = new Map<number, readonly Peer[]>();
   /** `undefined` while the instance is not registered. */
   #policy: Policy | undefined;
+  /** Whether copies on the disk have yet to begin their `acquire`, as after a restart. */
+  #isOpening = false;
   #isMixed = false;
 
   constructor(options: OwnContext) {
@@ -63,6 +67,9 @@ export class LocalPartitions {
     this.#jobs = new JobQueue({
       ...options,
       run: (partition, job, signal, makeRoom) => this.#run(partition, job, signal, makeRoom),
+      // A new copy can take minutes. Meanwhile, quorums may need the copies that only have to be opened.
+      mustWait: (partition, job) =>
+        job === 'acquire' && this.#isOpening && this.#localOf(partition).copy !== 'stored',
       succeeded: (partition, job) => this.#succeeded(partition, job),
       failed: (partition, failure) => this.#failed(partition, failure),
     });
@@ -179,13 +186,21 @@ export class LocalPartitions {
     for (let partition = 0; partition < this.#options.count; partition += 1) {
       if (this.#locals.has(partition) || policy.isOwner(partition)) this.#review(partition);
     }
+    this.#isOpening = this.#locals.values().some((local) => this.#awaitsOpening(local, policy));
     this.#jobs.startDue();
     this.replication.writer.saveIfDue();
+  }
+
+  #awaitsOpening(local: LocalPartition, policy: Policy): boolean {
+    const { copy, declined, partition } = local;
+    if (copy !== 'stored' || declined !== undefined) return false;
+    return !this.#jobs.hasBegun(partition) && policy.isArriving(local);
   }
 
   #reportMix(): void {
     const { service, view, log } = this.#options;
     const err = mixIn(service, view, keepsGroups(this.#options));
+    this.isStray = err !== undefined && isOutvoted(view, keepsGroups(this.#options));
     if (err && !this.#isMixed) log.error({ service, err }, 'instances disagree about startEmpty');
     this.#isMixed = err !== undefined;
   }
@@ -238,6 +253,8 @@ export class LocalPartitions {
     const plan = this.replication.planOf(this.#localOf(partition));
     // The last holder has gone since the latest review.
     if (plan === undefined) return this.#jobs.want(partition, undefined);
+    // If this is the last stored copy, the others need not wait for its end.
+    if (this.#isOpening) this.#options.wake();
     const { origin, sources } = plan;
     this.#called.set(partition, sources);
     this.#send(partition, { type: 'started' });

@@ -160,7 +160,7 @@ export class Ownership implements RunningServer {
 
   /** An instance that is not usable acquires nothing. It does not count as starting, because its checks may wait for that. */
   get status(): ServingStatus {
-    if (this.#hasFirstPartitions && !this.#isStranded) return 'ready';
+    if (this.#hasFirstPartitions && !this.#isStranded && !this.reconciler.isStray) return 'ready';
     const instance = this.#registrations()[0]?.instance;
     return instance?.mode === 'serving' && instance.status !== 'critical' ? 'starting' : 'ready';
   }

@@ -92,7 +92,14 @@ export const mixRemedy = 'stop all servers, and start them all with the same sta
 /** Refuses an instance that would join servers of the other design. A stray one does not keep the rest from restarting. */
 export function refuseMix(service: string, view: PartitionView, keepsGroups: boolean): void {
   const { same, others } = byDesign(view, keepsGroups);
-  if (others.length > 0 && others.length >= same.length) throw mixError(service, others);
+  // The view does not list the new instance yet.
+  if (others.length >= same.length + 1) throw mixError(service, others);
+}
+
+/** For an instance that the view lists. One without seeds meets the others only after `own`, and so escapes the refusal. */
+export function isOutvoted(view: PartitionView, keepsGroups: boolean): boolean {
+  const { same, others } = byDesign(view, keepsGroups);
+  return others.length > same.length;
 }
 
 /** Servers that start at the same moment, or on two sides of a network partition, cannot refuse each other. */

@@ -3,20 +3,24 @@
 import { isUpgrading } from './note-upgrade.ts';
 import type { OwnContext } from './own-context.ts';
 import { mixRemedy } from './replication.ts';
-import { cannotJoin, dataOf, nodesOf } from '../claims/peers.ts';
+import { cannotJoin, dataOf, isAlive, nodesOf } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 
 /** Servers that start together find each other sooner than this. */
 const warnAfterMs = 15_000;
 
-/** Why these instances found no cluster, and what helps. Empty if that is not known, or one of them belongs to one. */
+/** Neither a disk nor a give-up ends this wait. */
+const mixText = `the servers differ: ${mixRemedy}`;
+
+/** Why these instances found no cluster, and what helps. Empty if that is not known, or they all could share one that exists. */
 export function foundingText(peers: readonly Peer[], copies: number): string {
   const claims = peers.map(({ claim }) => claim);
+  const designs = new Set(peers.filter(isAlive).map(({ claim }) => claim.disk !== undefined));
+  if (designs.size > 1) return mixText;
   if (claims.some(({ cluster }) => cluster)) return '';
   const unable = peers.filter(cannotJoin).map(({ node }) => node);
   if (unable.length > 0) return `${unable.join(' and ')} cannot save a note: repair such disks`;
   const disks = claims.filter(({ disk }) => disk);
-  if (disks.length > 0 && disks.length < claims.length) return `the servers differ: ${mixRemedy}`;
   if (peers.some(isUpgrading))
     return 'an upgrade needs a copy of each partition: start the missing disks';
   const nodes = nodesOf(peers).length;
@@ -29,6 +33,7 @@ export function foundingText(peers: readonly Peer[], copies: number): string {
 /** `awaited` are the nodes for which a partition is known to wait. */
 export function waitText(service: string, awaited: readonly string[], founding: string): string {
   const command = `folkmoot partitions -give-up=${service}`;
+  if (founding === mixText) return mixText;
   if (founding !== '' && awaited.length === 0)
     return `${founding}, or run ${command} to begin without them`;
   const disks =

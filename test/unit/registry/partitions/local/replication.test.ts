@@ -13,7 +13,8 @@ it.for([
   ['groups', 'a held', withGroups, true],
   ['groups', 'a held suspect', withGroups, false],
   ['groups', 'a held onDisk', withGroups, false],
-  ['groups', 'a held, b held onDisk', withGroups, true],
+  ['groups', 'a held, b held onDisk', withGroups, false],
+  ['groups', 'a held, b held, c held onDisk', withGroups, true],
   ['groups', 'a held, b held onDisk, c held onDisk', withGroups, false],
   ['always', 'a held onDisk', always, true],
   ['always', 'a held onDisk draining', always, true],
@@ -37,6 +38,20 @@ it('a server that meets the other design later logs that once, founds no cluster
     expect.stringContaining('stop all servers'),
   ]);
   expect([server.claim?.cluster, server.partitions.giveUp()]).toEqual([undefined, []]);
+});
+
+it.each([
+  [withGroups, 'a held, b held', 'starting'],
+  [always, 'a held onDisk, b held onDisk', 'starting'],
+  [always, 'a held onDisk, b held', 'ready'],
+] as const)('with %j, a server that meets %s later is %s', async (own, see, status) => {
+  const { server } = await play([{ own }, { see }]);
+  expect(server.readiness).toBe(status);
+});
+
+it('a server that most others differ from is ready again when they have gone', async () => {
+  const { server } = await play([{ own: always }, { see: 'a onDisk, b onDisk' }, { see: '' }]);
+  expect(server.readiness).toBe('ready');
 });
 
 describe('startEmpty: always on disks', () => {
