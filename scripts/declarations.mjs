@@ -1,6 +1,6 @@
 /** Copies the type declarations that the package's exports reach from `build` to `dist`. */
 
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { root } from './run.mjs';
 
@@ -13,11 +13,14 @@ export function copyDeclarations() {
   const reached = new Set(entries.map((path) => relative('dist', path)));
   // A set's iterator also visits the entries that are added on the way.
   for (const path of reached) {
-    const compiled = join(root, 'build', path);
-    for (const [, imported] of readFileSync(compiled, 'utf8').matchAll(relativeImport)) {
+    const text = readFileSync(join(root, 'build', path), 'utf8');
+    for (const [, imported] of text.matchAll(relativeImport)) {
       reached.add(join(dirname(path), `${imported}.d.ts`));
     }
-    cpSync(compiled, join(root, 'dist', path));
+    const target = join(root, 'dist', path);
+    mkdirSync(dirname(target), { recursive: true });
+    // The bundles are indented with tabs too, which makes the package smaller.
+    writeFileSync(target, text.replaceAll(/(?<=^(?: {4})*) {4}/gm, '\t'));
   }
   for (const target of Object.values(exports)) if (target.types !== undefined) putBeside(target);
   const shared = [exports['.'].types, exports['./registry'].types];
