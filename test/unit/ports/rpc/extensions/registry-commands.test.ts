@@ -12,7 +12,7 @@ async function open() {
   onTestFinished(() => registry.close());
   await registry.ready();
   node.setMember('b', 'alive');
-  const commands = new Map(registryCommands(node as never, () => registry, ''));
+  const commands = new Map(registryCommands(node, () => registry, ''));
   const ask = (name: 'folkmoot-history' | 'folkmoot-instances', body: object) =>
     (commands.get(name) as { ask(body: object): Promise<unknown> }).ask(body);
   return { node, registry, ask };

@@ -35,7 +35,7 @@ function diskWith(self: string, row: Row) {
     groups,
     syncAgain,
     /** Reviews the partition, while all others publish `published`. */
-    see(text: string, published = moving) {
+    see: (text: string, published = moving) => {
       const { view, disks } = listed(text, published);
       Object.assign(options.view, view);
       groups.update(`${self}@${self}`, disks);
