@@ -324,7 +324,8 @@ describe('a shared node', () => {
     expect(await runAt(agent, `${maint} -disable`)).toMatchObject(success);
 
     resources.add(startServer(present, { node: { name: 'other', seeds: [agent.address] } }));
-    await untilPrinted(agent, 'instances log', '3 of 3 instances usable');
+    // An instance is listed a moment before it has published that it owns partitions.
+    await untilPrinted(agent, 'partitions', /^other\S* +serving .*(?:\nshared.* serving .*){2}/m);
     expect(await runAt(agent, 'partitions -drain=shared')).toMatchObject(success);
     await untilPrinted(agent, 'partitions', /^other +serving +16 /m);
   });
