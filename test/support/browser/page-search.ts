@@ -38,7 +38,11 @@ async function rowsOf(page: Page): Promise<readonly string[]> {
 }
 
 export async function searchFor(page: Page, text: string): Promise<void> {
-  await page.click('input[type=search]', { count: 3 });
+  // A click could miss: while the stream is held back, the banner of a silent agent appears, and moves the box.
+  await page.$eval('input[type=search]', (box) => {
+    box.focus();
+    box.select();
+  });
   await (text === '' ? page.keyboard.press('Backspace') : page.keyboard.sendCharacter(text));
 }
 
