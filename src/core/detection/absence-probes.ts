@@ -51,7 +51,8 @@ export class AbsenceProbes {
     this.#byName.delete(name);
   }
 
-  abandon(): void {
+  /** Cancels all probes, because this process was suspended and might have missed acks. */
+  paused(): void {
     for (const name of this.#byName.keys()) this.end(name);
   }
 
