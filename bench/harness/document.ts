@@ -33,6 +33,7 @@ export async function writeDocument(folder: string, documented: Documented): Pro
   const path = join(folder, 'BENCHMARKS.md');
   const before = existsSync(path) ? readFileSync(path, 'utf8') : '';
   // The page keeps the setting of its first run. Delete the page to measure it on another machine.
+  // Further sentences in that line stay too, so they can name the machine of older sections.
   const setting =
     before.split('\n').find((line) => line.startsWith(settingHead)) ?? settingOf(documented);
   const kept = before.split(/^(?=## )/m);
@@ -66,7 +67,7 @@ function sectionOf(documented: Documented, setting: string): string {
 function differenceOf(environment: string, setting: string): string {
   if (setting.includes(environment)) return '';
   const [version, ...machine] = environment.split(', ');
-  return `, with ${setting.endsWith(`, ${machine.join(', ')}.`) ? version : environment}`;
+  return `, with ${setting.includes(`, ${machine.join(', ')}.`) ? version : environment}`;
 }
 
 function headOf({ title }: Scenario): string {

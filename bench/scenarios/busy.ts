@@ -14,8 +14,8 @@ import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 const seed = 1;
 const random = seededRandom(seed);
 const sets = new Map([
-  [`${scenes.size} scenes`, [...scenes.values()]],
-  ['400 drawn', Array.from({ length: 400 }, () => drawScene(random))],
+  [`${scenes.size} scenarios`, [...scenes.values()]],
+  ['400 random', Array.from({ length: 400 }, () => drawScene(random))],
 ]);
 const ruleNames = Object.keys(rules);
 const challengers = ruleNames.filter((name) => name !== 'round-robin');
@@ -25,16 +25,16 @@ export const busy: Scenario = {
   name: 'busy',
   title: 'Clients: a busy fleet',
   about:
-    'Time is virtual. Each of the first six columns is one scene. In "tail-75", requests have very uneven costs, and the servers are 75 % busy. In "generations", half of the machines are older and slower. In "cut-streams", one instance breaks off every response body. In "dear-calls", most calls take 2 s. In "queued-streams", streamed responses wait in a queue before they begin, and in "flaky-streams", one instance also fails some of them.\n\nThe "drawn" fleets are generated at random. They have 2 to 20 servers with 1 to 16 workers, 1 to 20 clients, and mixed routes, long polls or streams. Most of them have a fault.\n\nA strategy has "lost" a scene if it is clearly worse there than at least one other strategy, in errors or in time. It is worse in errors if its percentage of errors and wrong answers exceeds 1.1 times that of the other by more than one point: above 12 % against 10 %, for example. It is worse in time if its p99 is over 50 % higher or its mean is over 25 % higher, and the difference is more than 5 ms. Time does not count against a strategy whose error rate is at least one point lower. The benchmark `busy-sockets` confirms scenes with real clients.',
+    'Time is virtual. Each of the first six columns is one scenario. In "tail-75", requests have very uneven costs, and the servers are 75 % busy. In "generations", half of the machines are older and slower. In "cut-streams", one instance breaks off every response body. In "dear-calls", most calls take 2 s. In "queued-streams", streamed responses wait in a queue before they begin, and in "flaky-streams", one instance also fails some of them.\n\nThe "random" fleets have 2 to 20 servers with 1 to 16 workers, 1 to 20 clients, and mixed routes, long polls or streams. Most of them have a fault.\n\nA strategy has "lost" a scenario if it is clearly worse there than at least one other strategy, in errors or in time. It is worse in errors if its percentage of errors and wrong answers exceeds 1.1 times that of the other by more than one point: above 12 % against 10 %, for example. It is worse in time if its p99 is over 50 % higher or its mean is over 25 % higher, and the difference is more than 5 ms. Time does not count against a strategy whose error rate is at least one point lower. The benchmark `busy-sockets` confirms scenarios with real clients.',
   published: {
     cases: /^(tail-75|generations|cut-streams|dear-calls|queued-streams|flaky-streams|\d.*)$/,
     repeats: 1,
   },
   kinds: ['folkmoot'],
   figures: {
-    ...figuresOf({ p99: 'ms', errors: '%', lost: 'scenes' }, ruleNames),
-    ...figuresOf({ 'worse than round-robin': 'scenes' }, challengers),
-    'better than round-robin, default': { unit: 'scenes', better: 'higher' },
+    ...figuresOf({ p99: 'ms', errors: '%', lost: 'scenarios' }, ruleNames),
+    ...figuresOf({ 'worse than round-robin': 'scenarios' }, challengers),
+    'better than round-robin, default': { unit: 'scenarios', better: 'higher' },
   },
   cases: [...scenes.keys(), ...sets.keys()].map(caseOf),
   quickCases: [caseOf('quiet')],
@@ -62,7 +62,7 @@ export const busySockets: Scenario = {
   name: 'busy-sockets',
   title: 'Clients: a busy fleet on real sockets',
   about:
-    'Each client library plays scenes of `busy` for 20 s, against servers that wait on timers.',
+    'Each client library plays scenarios of `busy` for 20 s, against servers that wait on timers.',
   kinds: ['folkmoot'],
   figures: figuresOf({ p99: 'ms', errors: '%' }, Object.keys(libraries).flatMap(sidesOf)),
   cases: ['tail-75', 'generations', 'tenant-429', 'cut-streams'].map(caseOf),

@@ -2,7 +2,7 @@
 // @module-tag long
 // @module-tag io
 
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 
 import { parseBenchArguments } from '../../../bench/harness/arguments.ts';
@@ -110,8 +110,12 @@ it('the benchmark harness writes a section for each benchmark that ran, and keep
   expect(both).toContain('(`idle`, 3 runs, with Folkmoot 1, 4 cores)');
   await writeDocument(folder.path, { scenario: first, result, environment });
   expect(await readFile(path, 'utf8')).toBe(both);
+  const setting = `${environment}. Older sections had another processor.`;
+  await writeFile(path, both.replace(`${environment}.`, setting));
   await writeDocument(folder.path, { scenario: first, result, environment: 'Folkmoot 2, 2 cores' });
-  expect(await readFile(path, 'utf8')).toContain('(`start`, 3 runs, with Folkmoot 2)');
+  const later = await readFile(path, 'utf8');
+  expect(later).toContain('(`start`, 3 runs, with Folkmoot 2)');
+  expect(later).toContain(setting);
 });
 
 it('the benchmark harness parses its arguments, and explains invalid ones', () => {
