@@ -120,7 +120,7 @@ export const portSections: Sections = {
       },
     },
     {
-      seen: 'The text is cut',
+      seen: 'The text is truncated',
       bounds: {
         'registry/remote-admin/remote-admin.ts': [
           '{adminTextLengthMax} characters in the error of an admin request, and of its reason in the history',

@@ -32,7 +32,7 @@ export type ErrorCode =
   | 'ERR_KEYS'
   /** A service would exceed a limit of the registry. `details`: `{ limit, value, max }`. */
   | 'ERR_SERVICE_LIMIT'
-  /** The service has no usable instance. `details`: `{ service, known }`, and `rejected` with `where`. */
+  /** No instance of the service is offered. `details`: `{ service, known }`, and `rejected` with `where`. */
   | 'ERR_NO_INSTANCE'
   /**
    * An instance stopped answering during a request, and the instance's node has failed.

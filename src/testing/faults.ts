@@ -16,7 +16,7 @@ import type { Resets } from './servers/tcp/resets.ts';
 export interface CutOptions {
   /** The network protocol whose traffic is blocked. Default `all`. */
   readonly protocol?: Protocol;
-  /** Whether to block only one direction: from the first group of nodes to the second. Default false. */
+  /** Whether to block only one direction: from the first set of nodes to the second. Default false. */
   readonly isOneWay?: boolean;
 }
 
@@ -48,7 +48,7 @@ export class Faults {
     this.#report({ kind: 'network', change: conditions });
   }
 
-  /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
+  /** Blocks all traffic between two sets of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     refuseUnknown('', options, ['protocol', 'isOneWay']);
     const protocol = options.protocol ?? 'all';
@@ -65,7 +65,7 @@ export class Faults {
     this.partition(ids, others, options);
   }
 
-  /** Changes the network conditions for traffic from one group of nodes to another. `undefined` means all nodes. */
+  /** Changes the network conditions for traffic from one set of nodes to another. `undefined` means all nodes. */
   link(
     from: readonly string[] | undefined,
     to: readonly string[] | undefined,

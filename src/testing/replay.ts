@@ -25,7 +25,7 @@ import { codec } from '../wire/codec.ts';
 export interface ReplayStep {
   /** The sequence number of the input, counted from 1 since the recorded engine started. */
   readonly number: number;
-  /** The time on the clock of the recorded engine, in ms since the Unix epoch. */
+  /** The time on the clock of the recorded engine, as Unix time in ms. */
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];

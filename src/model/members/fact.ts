@@ -66,7 +66,7 @@ type CauseKind =
     }
   /**
    * The member's process has died. `witnesses` lists the nodes that verified the death, starting with this node. Each
-   * witness tried twice to connect by TCP, and was refused both times. The member did not answer pings either.
+   * of them was refused twice when it connected by TCP. The member did not answer pings either.
    * `checkedForMs` is the duration of this node's check.
    */
   | {

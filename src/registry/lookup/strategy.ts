@@ -11,7 +11,7 @@ import type { strategies } from '../../model/services/strategies.ts';
  * - `least-rtt`: nearest first, measured from this node or from `near`. Instances at an unknown distance come last.
  * - `rendezvous`: by a hash of `key`, in the same order on every node. When an instance is added or removed, as few
  *   keys as possible get a different instance.
- * - `zone-first`: instances in this node's zone first. Each of the two groups is shuffled. If `near` is given, each
- *   group is sorted by round-trip time instead.
+ * - `zone-first`: instances in this node's zone first. Each of the two parts is shuffled. If `near` is given, each
+ *   part is sorted by round-trip time instead.
  */
 export type Strategy = (typeof strategies)[number];

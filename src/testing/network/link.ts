@@ -4,7 +4,7 @@ import { refuseUnknown } from '../../options/known-options.ts';
 import type { Random } from '../../utils/random.ts';
 import { quantise } from '../nodes/node-clock.ts';
 
-/** The distribution from which the latency of a packet is drawn. */
+/** The distribution of a packet's random latency. */
 export type Delay =
   | { readonly kind: 'uniform'; readonly minMs: number; readonly maxMs: number }
   /** A busy network: `minMs` plus an exponential random delay with mean `tailMs`. The sum is capped at `maxMs`. */
