@@ -6,11 +6,14 @@ import type { MessagePort, ResourceLimits, Transferable } from 'node:worker_thre
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
+import type { BundledScripts } from './one-file.ts';
 import { withPermissionRemedy } from './permissions.ts';
 import { withThreadFlags } from './thread-flags.ts';
 
 export interface TextThreadData {
   readonly task: StartTask;
+  /** The source code of RE2. */
+  readonly re2: string;
   /** The port for the result. Others post on `parentPort` too, such as `node --watch`. */
   readonly reply: MessagePort;
 }
@@ -18,12 +21,12 @@ export interface TextThreadData {
 /** Implements the part of Piscina's interface that Folkmoot uses. Each task gets a new thread. */
 export class TextPool extends EventEmitter<{ error: [unknown] }> {
   readonly threads: Worker[] = [];
-  readonly #text: string;
+  readonly #scripts: BundledScripts;
   readonly #limits: ResourceLimits;
 
-  constructor(text: string, limits: ResourceLimits) {
+  constructor(scripts: BundledScripts, limits: ResourceLimits) {
     super();
-    this.#text = text;
+    this.#scripts = scripts;
     this.#limits = limits;
   }
 
@@ -33,13 +36,14 @@ export class TextPool extends EventEmitter<{ error: [unknown] }> {
     { transferList, signal }: { transferList: Transferable[]; signal: AbortSignal },
   ): Promise<StartResult> {
     const { port1: results, port2: reply } = new MessageChannel();
+    const { thread, re2 } = this.#scripts;
     const how = {
       resourceLimits: this.#limits,
-      workerData: { task, reply } satisfies TextThreadData,
+      workerData: { task, re2, reply } satisfies TextThreadData,
       transferList: [...transferList, reply],
     };
     const worker = withPermissionRemedy(() =>
-      withThreadFlags((flags) => new Worker(this.#text, { ...how, ...flags, eval: true })),
+      withThreadFlags((flags) => new Worker(thread, { ...how, ...flags, eval: true })),
     );
     this.threads.push(worker);
     worker.on('error', (error) => this.emit('error', error));

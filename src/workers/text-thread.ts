@@ -2,11 +2,10 @@
 
 import { workerData } from 'node:worker_threads';
 
-import { loadRe2By } from '../wire/re2.ts';
 import start from './folkmoot-thread.ts';
-import { loadRe2 } from './re2-inside.ts';
+import { loadRe2From } from './re2-inside.ts';
 import type { TextThreadData } from './text-pool.ts';
 
-loadRe2By(loadRe2);
-const { task, reply } = workerData as TextThreadData;
+const { task, re2, reply } = workerData as TextThreadData;
+loadRe2From(re2);
 void start(task).then((result) => reply.postMessage(result, []));

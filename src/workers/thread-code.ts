@@ -8,10 +8,11 @@ import { createRequire } from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { loadRe2By } from '../wire/re2.ts';
+import type { BundledScripts } from './one-file.ts';
+import { loadRe2From } from './re2-inside.ts';
 
-/** The URL of a module, or the source code of a script. */
-export type ThreadCode = URL | string;
+/** The URL of a module, or the source code itself. */
+export type ThreadCode = URL | BundledScripts;
 
 /**
  * Finds the code of the worker thread. In a bundled program, this function also loads the RE2 regex library from the
@@ -20,9 +21,9 @@ export type ThreadCode = URL | string;
 export async function threadCode(): Promise<ThreadCode> {
   const file = fileBesideThis();
   if (file !== undefined && isComplete(file)) return file;
-  const { loadRe2, threadText } = await import('./one-file.ts');
-  loadRe2By(loadRe2);
-  return threadText;
+  const { scripts } = await import('./one-file.ts');
+  loadRe2From(scripts.re2);
+  return scripts;
 }
 
 function fileBesideThis(): URL | undefined {

@@ -34,7 +34,7 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
     maxYoungGenerationSizeMb: workerYoungMbMax,
     ...limits,
   };
-  if (typeof code === 'string') return new TextPool(code, resourceLimits);
+  if ('thread' in code) return new TextPool(code, resourceLimits);
   return withPermissionRemedy(() =>
     withThreadFlags((flags) => filePool(code, flags, resourceLimits)),
   );
