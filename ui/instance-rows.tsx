@@ -119,7 +119,7 @@ export function InstanceRows({
   const age = ageText(instance, own, cluster);
   const avoidance = callersText(instance, cluster);
   const avoiding = callers?.get(placeOf(instance));
-  // Each answer renders the whole view. Preact skips the rows that return the same element again.
+  // Each batch of answers renders the whole view. Preact skips the rows that return the same element again.
   return useMemo(
     () => (
       <>

@@ -20,6 +20,23 @@ export const unloaded: Loaded<never> = { value: undefined, at: 0, error: undefin
 
 const retryMs = 2_000;
 
+const batchMs = 50;
+let batch: Promise<void> | undefined;
+
+/**
+ * Lets answers that arrive together share one rendering. A view can poll hundreds of instances. If each answer rendered
+ * it, a slow machine would not finish one round before the next.
+ */
+function nextBatch(): Promise<void> {
+  batch ??= new Promise((resolve) => {
+    setTimeout(() => {
+      batch = undefined;
+      resolve();
+    }, batchMs);
+  });
+  return batch;
+}
+
 /**
  * Fetches when `path`, `query` or `cause` changes, after a failure, and every `againMs` unless that is 0. A hidden tab
  * repeats its requests rarely, and at once when it is shown.
@@ -46,7 +63,8 @@ export function useAnswer<T>(
         const { cause: asked, pausing } = latest.current;
         let pauseMs = againMs || Infinity;
         try {
-          const value = await ask<T>(path, query, over.signal);
+          const value = await ask<T>(path, query, over.signal).finally(nextBatch);
+          if (over.signal.aborted) return;
           setLoaded({ value, at: Date.now(), error: undefined, cause: asked, question });
         } catch (error) {
           if (over.signal.aborted) return;

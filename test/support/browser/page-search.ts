@@ -50,6 +50,8 @@ export async function searchFor(page: Page, text: string): Promise<void> {
 export async function expectEachRowFound(page: Page): Promise<void> {
   // The page gets no answers meanwhile. Otherwise a row could change between reading it and searching for it.
   await page.evaluate('void (window.held = new Promise((resolve) => (window.release = resolve)))');
+  // Timers fire in order, so the page's last batch of answers is shown before this longer one ends.
+  await page.evaluate('new Promise((resolve) => setTimeout(resolve, 100))');
   const rows = await rowsOf(page);
   expect(rows).not.toEqual([]);
   for (const row of rows) {
