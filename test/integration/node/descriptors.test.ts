@@ -60,12 +60,15 @@ async function poorAndRich(resources: Resources): Promise<{ poor: HostedNode; ri
   await rich.join(poor.address);
   await allSee([poor, rich], aliveView([poor, rich]));
   // The join's connection frees a descriptor when it closes, which can happen after the tether has opened.
+  // Usually the newcomer dials the tether. If it is slow, the other node does, and the newcomer dials none.
   await waitFor(
     async () => {
-      const { streamsServed, tethers } = await poor.stats();
-      return streamsServed >= 2 && tethers > 0 && (await sockets()) === before + tethers;
+      const { tethers } = await poor.stats();
+      expect(tethers).toBeGreaterThan(0);
+      expect(await sockets()).toBe(before + tethers);
+      return true;
     },
-    { describe: 'poor holds no connection but the tether from rich' },
+    { describe: 'poor holds no connection but its tether' },
   );
   return { poor, rich };
 }
