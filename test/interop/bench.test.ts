@@ -1,5 +1,5 @@
 /** The benchmarks run against a real Go agent. What they measure is in docs/internals/BENCHMARKS.md. */
-// @module-tag long
+// @module-tag night
 // @module-tag heavy
 
 import { execFile } from 'node:child_process';

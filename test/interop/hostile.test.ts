@@ -16,6 +16,7 @@ import { freePort } from '../support/machine/ports.ts';
 import { seedOr } from '../support/runner/seed.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/agents/view.ts';
 import { waitFor } from '../support/results/wait-for.ts';
+import { size } from '../support/runner/night.ts';
 
 const key = Buffer.alloc(32, 1).toString('base64');
 const otherKey = Buffer.alloc(32, 2).toString('base64');
@@ -142,8 +143,19 @@ describeWithPeers(
   'junk, in a namespace that it cannot leave',
   (peer) => {
     it.skipIf(!hasNamespaces).each([
-      { what: 'plain', encryptKey: undefined, packets: 70_000, streams: 2_000 },
-      { what: 'encrypted', encryptKey: key, packets: 30_000, streams: 500 },
+      {
+        what: 'plain',
+        encryptKey: undefined,
+        ...size({
+          ci: { packets: 14_000, streams: 400 },
+          night: { packets: 70_000, streams: 2_000 },
+        }),
+      },
+      {
+        what: 'encrypted',
+        encryptKey: key,
+        ...size({ ci: { packets: 6_000, streams: 100 }, night: { packets: 30_000, streams: 500 } }),
+      },
     ])(
       `$packets packets and $streams streams to an $what node only raise counters (seed ${seed})`,
       async ({ encryptKey, packets, streams }) => {

@@ -1,5 +1,5 @@
 /** The partitioned log moves far more data than its servers have in memory. */
-// @module-tag long
+// @module-tag night
 // @module-tag heavy
 
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';

@@ -15,6 +15,7 @@ import {
 } from '../support/servers/server-fixtures.ts';
 import type { StoreFixture } from '../support/servers/server-fixtures.ts';
 import { hasZooKeeper, ZooKeeperServer } from '../support/servers/zookeeper-server.ts';
+import { nightUnless } from '../support/runner/night.ts';
 
 /** A server that is busy with its files must not lose its registration. */
 const ttlMs = 6_000;
@@ -31,9 +32,11 @@ describe.each([
   ['Consul', consulPeer?.status === 'ready', async () => consulFixture(await ConsulServer.start())],
   ['etcd', etcdPeer?.status === 'ready', async () => etcdFixture(await EtcdServer.start())],
   ['ZooKeeper', hasZooKeeper, async () => zooKeeperFixture(await ZooKeeperServer.start())],
-])('on %s', (_, isInstalled, startFixture) => {
+])('on %s', (store, isInstalled, startFixture) => {
   it.runIf(isInstalled)(
     'a partition neither starts empty nor serves from one copy of three, resumes with two, and replaces the third',
+    // Partitions know only the registry's interface, which the contract tests check for each store.
+    { ...nightUnless(store === 'etcd'), timeout: 600_000 },
     async () => {
       await using fixture = await startFixture();
       await using registry = (await fixture.open('user', { ttlMs })) as FolkmootRegistry;
@@ -63,6 +66,5 @@ describe.each([
       await servers.start(['g']);
       expect(await load.end()).toEqual({ confirmed, found: confirmed });
     },
-    600_000,
   );
 });

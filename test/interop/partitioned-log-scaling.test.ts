@@ -1,5 +1,5 @@
 /** examples/partitioned-log.mjs as real processes that are scaled up and down under load. */
-// @module-tag long
+// @module-tag night
 // @module-tag heavy
 
 import { createNode, formatAddress } from 'folkmoot';

@@ -34,7 +34,7 @@ describeWithPeers('three Go agents and three Folkmoot registries', (peer) => {
   it('agree on every owner through hundreds of changes, of which the Go agents notice nothing', async () => {
     await using resources = new Resources();
     // With keys as well: the side channel is under them like everything else.
-    const encrypt = peer.id === 'newer' ? randomBytes(32).toString('base64') : undefined;
+    const encrypt = peer.id === 'debian' ? randomBytes(32).toString('base64') : undefined;
     const { agents, folkmootNodes } = await startCluster(resources, peer, encrypt);
     await waitFor(async () => (await queuesOf(agents)).every((length) => length === 0), {
       describe: 'the queues of the Go agents are empty before anything begins',

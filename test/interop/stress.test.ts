@@ -3,7 +3,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 
 import kills from '../../stress/kills.ts';
 import network from '../../stress/network.ts';
@@ -43,51 +43,53 @@ it('a scenario that has run something passes', () => {
   expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toMatch(/\nok\n$/);
 });
 
-it.skipIf(!hasPeer).concurrent(
-  'members that get CPU time only in bursts cause no false failure of a healthy member',
-  async () => {
-    const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'folkmoot' };
-    const { ok, ran, lines } = await starvation.run({ ...starvation.options, ...small });
-    expect(ok, lines.join('\n')).toBe(true);
-    expect(ran).toBeGreaterThan(0);
-  },
-);
+describe('at a small size', { tags: 'night' }, () => {
+  it.skipIf(!hasPeer).concurrent(
+    'members that get CPU time only in bursts cause no false failure of a healthy member',
+    async () => {
+      const small = { nodes: 5, stressed: 2, seconds: 8, rhythms: '1500/250', kinds: 'folkmoot' };
+      const { ok, ran, lines } = await starvation.run({ ...starvation.options, ...small });
+      expect(ok, lines.join('\n')).toBe(true);
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
 
-it.skipIf(!hasPeer).concurrent(
-  'lost, duplicated and reordered packets remove no member, and duplicate no event',
-  async () => {
-    const small = { nodes: 4, seconds: 8, weathers: '0.1/0.2/100', kinds: 'mixed' };
-    const { ok, ran, lines } = await network.run({ ...network.options, ...small });
-    expect(ok, lines.join('\n')).toBe(true);
-    expect(ran).toBeGreaterThan(0);
-  },
-);
+  it.skipIf(!hasPeer).concurrent(
+    'lost, duplicated and reordered packets remove no member, and duplicate no event',
+    async () => {
+      const small = { nodes: 4, seconds: 8, weathers: '0.1/0.2/100', kinds: 'mixed' };
+      const { ok, ran, lines } = await network.run({ ...network.options, ...small });
+      expect(ok, lines.join('\n')).toBe(true);
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
 
-it.skipIf(!hasPeer).concurrent(
-  'events get to all members of both kinds, and all answers come back',
-  async () => {
-    const { ok, ran, lines } = await news.run({ nodes: 4, count: 20, kind: 'mixed' });
-    expect(ok, lines.join('\n')).toBe(true);
-    expect(ran).toBeGreaterThan(0);
-  },
-);
+  it.skipIf(!hasPeer).concurrent(
+    'events get to all members of both kinds, and all answers come back',
+    async () => {
+      const { ok, ran, lines } = await news.run({ nodes: 4, count: 20, kind: 'mixed' });
+      expect(ok, lines.join('\n')).toBe(true);
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
 
-it.skipIf(!hasPeer).concurrent(
-  'members that are killed and come back are all there in the end',
-  async () => {
-    const small = { nodes: 5, untouched: 2, minutes: 0.2, everyMs: 1_000, profile: 'local' };
-    const { ok, ran, lines } = await kills.run({ ...kills.options, ...small });
-    expect(ok, lines.join('\n')).toBe(true);
-    expect(ran).toBeGreaterThan(0);
-  },
-);
+  it.skipIf(!hasPeer).concurrent(
+    'members that are killed and come back are all there in the end',
+    async () => {
+      const small = { nodes: 5, untouched: 2, minutes: 0.2, everyMs: 1_000, profile: 'local' };
+      const { ok, ran, lines } = await kills.run({ ...kills.options, ...small });
+      expect(ok, lines.join('\n')).toBe(true);
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
 
-it.skipIf(!hasPeer || !hasNamespaces).concurrent(
-  'all members see each other again after each network partition',
-  async () => {
-    const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };
-    const { ok, ran, lines } = await partitions.run({ ...partitions.options, ...small });
-    expect(ok, lines.join('\n')).toBe(true);
-    expect(ran).toBeGreaterThan(0);
-  },
-);
+  it.skipIf(!hasPeer || !hasNamespaces).concurrent(
+    'all members see each other again after each network partition',
+    async () => {
+      const small = { nodes: 4, minutes: 0.2, breakMsMax: 8_000 };
+      const { ok, ran, lines } = await partitions.run({ ...partitions.options, ...small });
+      expect(ok, lines.join('\n')).toBe(true);
+      expect(ran).toBeGreaterThan(0);
+    },
+  );
+});

@@ -10,6 +10,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 
 import { valuesIn } from '../../support/results/metric-lines.ts';
 import { at as addressOf, embed } from '../../support/nodes/embedded.ts';
+import { nightUnless } from '../../support/runner/night.ts';
 import { falseAlertsIn } from './day.ts';
 import { asked, judge, packaging, promtool, rules } from './judge.ts';
 import { prolonged, scrapeMs, seriesOf, startRecorder } from './recording.ts';
@@ -25,6 +26,8 @@ interface Scenario {
   /** The alerts that still fire at the end, because their cause has not ended. */
   readonly stays?: readonly string[];
   readonly nodes?: number;
+  /** CI plays one ordinary deploy, and one scenario for each alert. The others run at night. */
+  readonly isInCi?: true;
   play(this: void, recorder: Recorder): Promise<void>;
 }
 
@@ -110,6 +113,7 @@ const stalled = {
 
 const scenarios: Readonly<Record<string, Scenario>> = {
   'a rolling deploy that keeps the names': {
+    isInCi: true,
     fires: [],
     play: deploying(({ cluster }, name) => (cluster.restart(name), name)),
   },
@@ -129,11 +133,13 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     },
   },
   'the last instance stops gracefully': {
+    isInCi: true,
     fires: ['ServiceDown'],
     stays: ['ServiceDown'],
     play: ({ cluster }) => cluster.stop('n1'),
   },
   'trouble on single nodes, long and rare': {
+    isInCi: true,
     fires: ['ServiceDown', 'ServiceInstanceCritical', 'EngineRestarted', 'EventLoopBlocked'],
     play: spells([failingApi, 17, 18], [deadThread, 0, 18], [blocks(6_000), 0, 18]),
   },
@@ -190,7 +196,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
       await pass(10);
     },
   },
-  'a long partition': { ...split, play: spells([partition, 17, 18]) },
+  'a long partition': { isInCi: true, ...split, play: spells([partition, 17, 18]) },
   'a cut into equal halves': {
     fires: ['NodesDisagree', 'MembersFailed', 'ServiceInstanceCritical'],
     mayFire: ['NodeUnhealthy', 'ProbesFail'],
@@ -198,7 +204,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     play: spells([evenCut, 17, 18]),
   },
   'frequent partitions': { ...split, play: spells([partition, 1.5, 3]) },
-  'a member stalls for long': { ...stalled, play: spells([stalls, 17, 18]) },
+  'a member stalls for long': { isInCi: true, ...stalled, play: spells([stalls, 17, 18]) },
   'a member stalls often': { ...stalled, play: spells([stalls, 1.5, 2]) },
 };
 
@@ -216,14 +222,14 @@ async function record(play: Scenario['play'], nodes = 5): Promise<Recording> {
   return prolonged(recorder.recording, 40);
 }
 
-it('each alert is tested by a scenario', () => {
+it('each alert is tested by a scenario in CI', () => {
   const names = [...readFileSync(rules, 'utf8').matchAll(/alert: Folkmoot(\w+)/g)].map(
     ([, name]) => name,
   );
   const tried = new Set([
     'WrongKey',
     'ReloadFailed',
-    ...Object.values(scenarios).flatMap(({ fires }) => fires),
+    ...Object.values(scenarios).flatMap(({ fires, isInCi }) => (isInCi ? fires : [])),
   ]);
   expect(names.filter((name = '') => !tried.has(name))).toEqual([]);
 });
@@ -237,9 +243,9 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     healthy = prolonged(recorder.recording, 40);
   });
 
-  it.each(Object.entries(scenarios))(
-    'fire during the fault, and end with it: %s',
-    async (_, scenario) => {
+  for (const [title, scenario] of Object.entries(scenarios)) {
+    const options = nightUnless(scenario.isInCi ?? false);
+    it(`fire during the fault, and end with it: ${title}`, options, async () => {
       const recording = await record(scenario.play, scenario.nodes);
       const series = [
         ...seriesOf(recording, { job: 'plain' }, asked),
@@ -260,8 +266,8 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
         [`group by (alertname, job) (${firing})`]: samples(scenario.stays),
       });
       expect(differences).toBe('');
-    },
-  );
+    });
+  }
 
   it('stay for a service that lacks an instance, though the cluster has grown and scrapes were missed', () => {
     // A machine dies at minute 15, and nothing is scraped from minute 30 to 38.
@@ -307,9 +313,13 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     expect(judge(series, 15, { 'count by (alertname) (ALERTS)': firing })).toBe('');
   });
 
-  it('end after deploys and replaced machines, also in the cluster next door', async () => {
-    expect(await falseAlertsIn(2)).toBe('');
-  }, 480_000);
+  it(
+    'end after deploys and replaced machines, also in the cluster next door',
+    { tags: 'night' },
+    async () => {
+      expect(await falseAlertsIn(2)).toBe('');
+    },
+  );
 
   it.each([1, 10])('name a wrong key that is tried every %i minutes', async (everyMinutes) => {
     await using node = await embed('n1', { encryptKey: Buffer.alloc(32, 1) });

@@ -26,7 +26,7 @@ it(
   },
 );
 
-it('reaped members do not make the heap grow', { timeout: 300_000 }, async () => {
+it('reaped members do not make the heap grow', { tags: 'night', timeout: 300_000 }, async () => {
   // Compare the lowest heaps of two periods. The cache of addresses is cleared every eight days. The node also keeps
   // reaped members for some real seconds, in which ten days can pass, so the second period is much longer.
   const period = (first: number, length: number) => Array.from({ length }, (_, day) => first + day);

@@ -59,20 +59,31 @@ describe('the Dockerfile', () => {
     expect(list(of('CMD')[0])).toContain(`-data-dir=${volume}`);
   });
 
-  it('builds an agent from the copied files, which becomes ready and leaves when it is stopped', async () => {
-    await using image = await builtStage();
-    const command = [...list(of('ENTRYPOINT')[0]), ...list(of('CMD')[0])];
-    await using agent = await startPackaged(command, image.script);
-    const [folkmoot, ...check] = list(of('HEALTHCHECK')[0]);
-    expect(folkmoot).toBe('folkmoot');
-    expect((await agent.subcommand(...check, '-wait=60s')).text()).toBe('Ready.');
-    expect(of('STOPSIGNAL')).toEqual(['SIGINT']);
-    agent.child.signal('SIGINT');
-    await agent.child.ended;
-    expect(agent.child.process.exitCode).toBe(0);
-    expect((await agent.subcommand(...check)).process.exitCode).toBe(1);
-  }, 180_000);
+  it('starts an agent that becomes ready, and leaves when it is stopped', () =>
+    expectAgentRuns(join(root, 'dist', 'agent', 'main.js')));
+
+  it(
+    'builds such an agent from the copied files',
+    { tags: 'night', timeout: 180_000 },
+    async () => {
+      await using image = await builtStage();
+      await expectAgentRuns(image.script);
+    },
+  );
 });
+
+async function expectAgentRuns(script: string): Promise<void> {
+  const command = [...list(of('ENTRYPOINT')[0]), ...list(of('CMD')[0])];
+  await using agent = await startPackaged(command, script);
+  const [folkmoot, ...check] = list(of('HEALTHCHECK')[0]);
+  expect(folkmoot).toBe('folkmoot');
+  expect((await agent.subcommand(...check, '-wait=60s')).text()).toBe('Ready.');
+  expect(of('STOPSIGNAL')).toEqual(['SIGINT']);
+  agent.child.signal('SIGINT');
+  await agent.child.ended;
+  expect(agent.child.process.exitCode).toBe(0);
+  expect((await agent.subcommand(...check)).process.exitCode).toBe(1);
+}
 
 /** Carries out the first stage in an empty folder, with the packages that are installed here. */
 async function builtStage() {

@@ -12,6 +12,7 @@ import { blockWith } from '../../support/results/page-lines.ts';
 import { freePort } from '../../support/machine/ports.ts';
 import { makeFolder, removeFolder } from '../../support/machine/temporary-folder.ts';
 import { waitFor } from '../../support/results/wait-for.ts';
+import { size } from '../../support/runner/night.ts';
 import { compiled } from './compiled.ts';
 import { root } from './packaged-agent.ts';
 
@@ -184,11 +185,13 @@ describe.concurrent('the guide', () => {
     'TESTING-YOUR-SERVERS has a test of two roles that passes with the right server',
     { tags: 'long', timeout: 300_000 },
     async () => {
-      expect(await testTwoRoles((code) => code)).toMatch(/ pass 1$/m);
+      const numRuns = size({ ci: 'numRuns: 10', night: 'numRuns: 100' });
+      const output = await testTwoRoles((code) => code.replace('numRuns: 100', numRuns));
+      expect(output).toMatch(/ pass 1$/m);
     },
   );
 
-  it.each([1, 2, 3])(
+  it.each(size({ ci: [1], night: [1, 2, 3] }))(
     'TESTING-YOUR-SERVERS finds a server that confirms before it copies (seed %i)',
     async (seed) => {
       const confirmFirst = (code: string): string =>

@@ -34,38 +34,26 @@ const ways = {
 
 it.for(Object.entries(ways))(
   "an install from %s gives a package that runs the README's first program",
-  { timeout: timeoutMs },
+  { tags: 'night', timeout: timeoutMs },
   async ([, commands]) => {
-    const folder = makeFolder();
-    // A disk that discards each freed block at once needs minutes to delete 30,000 files.
-    onTestFinished(() => removeFolder(folder), timeoutMs);
-    const [clone, project] = [join(folder, 'clone'), join(folder, 'hello')];
+    const project = emptyProject();
+    const clone = join(project, '../clone');
     const { stdout: files } = await run('git', ['ls-files', '-z'], { cwd: root });
     for (const path of files
       .split('\0')
       .filter((one) => one !== '' && existsSync(join(root, one)))) {
       cpSync(join(root, path), join(clone, path));
     }
-
-    mkdirSync(project);
-    writeFileSync(join(project, 'package.json'), '{}');
-
     await shell(commands, clone);
-    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-    const { stdout } = await run(join(project, 'node_modules/.bin/folkmoot'), ['version']);
-    expect(stdout).toContain(version);
-
-    const program = join(project, 'hello.mjs');
-    writeFileSync(program, firstBlock('js'));
-    const [first, second] = [`${await freePort('127.0.0.1')}`, `${await freePort('127.0.0.1')}`];
-    await using one = new Child({ command: process.execPath, args: [program, first] });
-    await waitFor(() => one.lines.includes(`here are server-${first}`));
-    await using two = new Child({ command: process.execPath, args: [program, second, first] });
-    await waitFor(() => two.lines.includes(`here are server-${second} and server-${first}`));
-    two.signal('SIGINT');
-    await waitFor(() => one.lines.includes(`member-leave server-${second}`));
+    await expectInstalledIn(project);
   },
 );
+
+it("an archive of the present build gives a package that runs the README's first program", async () => {
+  const project = emptyProject();
+  await shell([`${pack?.split('#')[0]} --ignore-scripts "${root}"`, installArchive], project);
+  await expectInstalledIn(project);
+});
 
 it("the README's install lines, and a later npm ci, work where npm refuses git URLs by default", async () => {
   const folder = folderUntil(onTestFinished);
@@ -87,6 +75,32 @@ it("the README's install lines, and a later npm ci, work where npm refuses git U
   await shell(commands, join(folder, 'clone'));
   expect(existsSync(join(folder, 'hello/node_modules/folkmoot/package.json'))).toBe(true);
 });
+
+function emptyProject(): string {
+  const folder = makeFolder();
+  // A disk that discards each freed block at once needs minutes to delete 30,000 files.
+  onTestFinished(() => removeFolder(folder), timeoutMs);
+  const project = join(folder, 'hello');
+  mkdirSync(project);
+  writeFileSync(join(project, 'package.json'), '{}');
+  return project;
+}
+
+async function expectInstalledIn(project: string): Promise<void> {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { stdout } = await run(join(project, 'node_modules/.bin/folkmoot'), ['version']);
+  expect(stdout).toContain(version);
+
+  const program = join(project, 'hello.mjs');
+  writeFileSync(program, firstBlock('js'));
+  const [first, second] = [`${await freePort('127.0.0.1')}`, `${await freePort('127.0.0.1')}`];
+  await using one = new Child({ command: process.execPath, args: [program, first] });
+  await waitFor(() => one.lines.includes(`here are server-${first}`));
+  await using two = new Child({ command: process.execPath, args: [program, second, first] });
+  await waitFor(() => two.lines.includes(`here are server-${second} and server-${first}`));
+  two.signal('SIGINT');
+  await waitFor(() => one.lines.includes(`member-leave server-${second}`));
+}
 
 async function shell(commands: readonly (string | undefined)[], cwd: string): Promise<void> {
   // The variables of the npm that runs the tests would point at this repository.

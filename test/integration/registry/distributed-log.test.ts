@@ -68,7 +68,7 @@ describe('the distributed log', () => {
 
   it(
     'kills its own servers if it is told to, and is interrupted while one is away',
-    { tags: 'long' },
+    { tags: 'night' },
     async () => {
       await using demo = runExample('--chaos');
       await waitFor(() => /kill -9 log-/.test(demo.text()), {
@@ -86,7 +86,7 @@ describe('the distributed log', () => {
 
   it(
     'says who stops replicating from a killed server, and how to end it',
-    { tags: 'long' },
+    { tags: 'night' },
     async () => {
       await using demo = runExample();
       const lastWords = () =>

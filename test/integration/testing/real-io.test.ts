@@ -10,34 +10,35 @@ import { startCluster } from 'folkmoot/testing';
 import { expect, it } from 'vitest';
 import { seedOr } from '../../support/runner/seed.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
+import { size } from '../../support/runner/night.ts';
 
 /** This only ends a run that hangs. The log takes minutes, and syncs real files. */
 const timeoutMs = 1_200_000;
 
 it.each([
-  ['the partitioned log', 'log.mjs'],
-  ['a gRPC service', 'grpc.mjs'],
+  ['the partitioned log', size({ ci: 3, night: 30 }), 'log.mjs'],
+  ['a gRPC service', size({ ci: 5, night: 30 }), 'grpc.mjs'],
 ])(
-  '%s passes 30 schedules, with the same history twice',
+  '%s passes %i schedules, with the same history twice',
   { timeout: timeoutMs },
-  async (_, program) => {
+  async (_, count, program) => {
     using folder = temporaryFolder();
     const args = [
       '--expose-gc',
       join(import.meta.dirname, 'real-io', program),
       `${seedOr(1)}`,
-      '30',
+      `${count}`,
     ];
     const env = { DATA: folder.path, UV_THREADPOOL_SIZE: '1' };
     const { stdout } = await promisify(execFile)(process.execPath, args, {
       env,
       timeout: timeoutMs,
     });
-    expect(stdout).toContain('30 schedules gave the same history twice');
+    expect(stdout).toContain(`${count} schedules gave the same history twice`);
   },
 );
 
-it('real work that never ends fails the run after 30 real seconds', async () => {
+it('real work that never ends fails the run after 30 real seconds', { tags: 'night' }, async () => {
   using folder = temporaryFolder();
   const pipe = join(folder.path, 'pipe');
   await promisify(execFile)('mkfifo', [pipe]);

@@ -99,7 +99,7 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
     expect(jest({ rootDir: 'cjs', ...recipe })).toContain('5 passed, 5 total');
   });
 
-  it('passes them as ES modules', () => {
+  it('passes them as ES modules', { tags: 'night' }, () => {
     const env = { NODE_OPTIONS: '--experimental-vm-modules' };
     expect(jest({ rootDir: 'esm' }, env)).toContain('5 passed, 5 total');
   });

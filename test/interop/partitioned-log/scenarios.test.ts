@@ -1,5 +1,5 @@
 /** examples/partitioned-log.mjs with real processes, networks and file systems. `FOLKMOOT_SEED` draws other scenarios. */
-// @module-tag long
+// @module-tag night
 // @module-tag heavy
 
 import { describe, expect, it } from 'vitest';

@@ -18,6 +18,7 @@ import {
   RegistrarFixture,
   tcp,
 } from '../../support/fakes/registrar-fixture.ts';
+import { size } from '../../support/runner/night.ts';
 
 const ids = ['api-1', 'api-2'] as const;
 const id = fc.constantFrom(...ids);
@@ -127,7 +128,7 @@ describe('after any registrations and check results, a node', () => {
           expect(fixture.running).toBe(0);
         },
       ),
-      { numRuns: cases(100) },
+      { numRuns: cases(size({ ci: 40, night: 100 })) },
     );
   });
 });

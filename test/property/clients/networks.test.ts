@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { lan, networks } from '../../support/simulation/networks.ts';
+import { size } from '../../support/runner/night.ts';
 import { libraries } from './callers.ts';
 import { startFleet } from './networked-fleet.ts';
 import type { Scenario } from './networked-fleet.ts';
@@ -22,7 +23,10 @@ const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].m
 );
 
 const onAnyNetwork = (holds: (scenario: Scenario) => Promise<void>): Promise<void> =>
-  fc.assert(fc.property(scenarios, holds), { numRuns: examples.length + cases(8), examples });
+  fc.assert(fc.property(scenarios, holds), {
+    numRuns: examples.length + cases(size({ ci: 2, night: 8 })),
+    examples,
+  });
 
 it('on any healthy network, no key moves, no request is sent twice, and no member is suspected', () =>
   onAnyNetwork(async (scenario) => {

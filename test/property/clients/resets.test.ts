@@ -18,6 +18,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import type { Schedule } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { size } from '../../support/runner/night.ts';
 
 type Method = 'GET' | 'POST';
 /** Returns the whole answer. No call has a timeout, so one that misses the end of its connection hangs. */
@@ -120,7 +121,7 @@ it.each(Object.entries(clients))(
     const property = fc.property(resets, async (schedule) => {
       failures += await play(schedule, clientOf);
     });
-    await fc.assert(property, { numRuns: cases(100) });
-    expectOverall(() => expect(failures).toBeGreaterThan(100));
+    await fc.assert(property, { numRuns: cases(size({ ci: 20, night: 100 })) });
+    expectOverall(() => expect(failures).toBeGreaterThan(size({ ci: 20, night: 100 })));
   },
 );

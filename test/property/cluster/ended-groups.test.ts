@@ -9,6 +9,7 @@ import { createRegistry } from '../../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { size } from '../../support/runner/night.ts';
 
 const seeds = fc.noShrink(fc.nat(2 ** 31 - 1));
 const quiet = { checks: 'sampled', trace: 'off' } as const;
@@ -52,7 +53,10 @@ it('whichever of up to 100 processes end, every survivor knows within 10 s, and 
     tookMs.push(sim.runUntil(isKnown, { withinMs: 10_000, everyMs: 100 }));
     sim.assertConverged();
   });
-  await fc.assert(property, { numRuns: cases(100), plugins: [fc.unbiased()] });
+  await fc.assert(property, {
+    numRuns: cases(size({ ci: 30, night: 100 })),
+    plugins: [fc.unbiased()],
+  });
   expectOverall(() =>
     expect(tookMs.filter((ms) => ms <= 3_000).length).toBeGreaterThan(0.9 * tookMs.length),
   );
@@ -86,7 +90,10 @@ it('scaling down without a leave freezes no registry, and removes the instances 
     expect(wasFrozen).toBe(false);
     for (const name of survivors) cluster.crash(name);
   });
-  await fc.assert(property, { numRuns: cases(40), plugins: [fc.unbiased()] });
+  await fc.assert(property, {
+    numRuns: cases(size({ ci: 15, night: 40 })),
+    plugins: [fc.unbiased()],
+  });
 });
 
 it('a firewall that rejects between two groups makes no live process look ended, also while others end', async () => {
@@ -120,5 +127,8 @@ it('a firewall that rejects between two groups makes no live process look ended,
     expect(found.filter((name) => !ended!.includes(name))).toEqual([]);
     expect(found.length > 0).toBe(scenario.ended > 0);
   });
-  await fc.assert(property, { numRuns: cases(60), plugins: [fc.unbiased()] });
+  await fc.assert(property, {
+    numRuns: cases(size({ ci: 20, night: 60 })),
+    plugins: [fc.unbiased()],
+  });
 });

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { msUntilFailed } from '../../support/simulation/lost-machines.ts';
 import type { Loss } from '../../support/simulation/lost-machines.ts';
+import { size } from '../../support/runner/night.ts';
 
 /** SWIM probes in random order, so even the time for one machine varies by seconds. It is also the cheapest to repeat. */
 function meanMs(loss: Loss): number {
@@ -33,6 +34,10 @@ it.each(['lan', 'wan', 'local'] as const)(
     const examples: [{ seed: number; nodes: number; percent: number }][] = [
       [{ seed: 1, nodes: 4, percent: 0 }],
     ];
-    await fc.assert(property, { numRuns: 1 + cases(10), plugins: [fc.unbiased()], examples });
+    await fc.assert(property, {
+      numRuns: 1 + cases(size({ ci: 2, night: 10 })),
+      plugins: [fc.unbiased()],
+      examples,
+    });
   },
 );

@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { size } from '../../support/runner/night.ts';
 import { chaos, live } from './key-chaos.ts';
 import { KeyCluster, bytesOf, keyOf } from './key-cluster.ts';
 import { Operator, disturbance } from './rotation.ts';
@@ -82,7 +83,7 @@ it('a key rotation loses no event and fails no live node, if each step waits for
       expect(operator.unread()).toEqual([]);
       sim.checkAll();
     }),
-    { numRuns: cases(60) },
+    { numRuns: cases(size({ ci: 20, night: 60 })) },
   );
 });
 
@@ -90,9 +91,11 @@ it('a key operation never reports success if a member refused or was silent, or 
   const outcomes = { successes: 0, silent: 0, refused: 0, truncated: 0 };
   await fc.assert(
     fc.property(chaos, (scenario) => live(scenario, outcomes)),
-    { numRuns: cases(80) },
+    { numRuns: cases(size({ ci: 25, night: 80 })) },
   );
-  expectOverall(() => expect(Math.min(...Object.values(outcomes))).toBeGreaterThan(10));
+  expectOverall(() =>
+    expect(Math.min(...Object.values(outcomes))).toBeGreaterThan(size({ ci: 3, night: 10 })),
+  );
 });
 
 const wrongOrder = fc.record({

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { size } from '../../support/runner/night.ts';
 import { scenarios } from './scenarios.ts';
 import type { Scenario } from './scenarios.ts';
 import { playScenario } from './play.ts';
@@ -28,7 +29,7 @@ async function expectRecovery(drawn: fc.Arbitrary<Scenario>, numRuns: number): P
 }
 
 it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
-  expectRecovery(scenarios.filter(isQuick), 100));
+  expectRecovery(scenarios.filter(isQuick), size({ ci: 50, night: 100 })));
 
 it.each(['stop', 'kill'] as const)(
   'a fleet in which pods have come and gone behaves like a fresh one (%s)',
@@ -43,7 +44,7 @@ it.each(['stop', 'kill'] as const)(
 it(
   'a cluster of up to 30 becomes whole again after outages of up to an hour',
   { tags: 'long' },
-  () => expectRecovery(scenarios, 300),
+  () => expectRecovery(scenarios, size({ ci: 60, night: 300 })),
 );
 
 it('members agree on the owners of keys although a firewall hides a refutation from the accuser', async () => {

@@ -9,6 +9,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import { deploysBy, methods } from '../../support/partitions/deploys.ts';
 import { playDeploy } from '../../support/partitions/rolling-deploy.ts';
 import { cases } from '../../support/runner/cases.ts';
+import { size } from '../../support/runner/night.ts';
 
 const library = { startCluster, createRegistry, readinessOf, stopOnSignals };
 
@@ -35,6 +36,10 @@ it.each(methods)(
       });
     });
     // A deploy takes seconds, so shrinking would take minutes.
-    await fc.assert(property, { numRuns: cases(2), plugins: [fc.unbiased()], endOnFailure: true });
+    await fc.assert(property, {
+      numRuns: cases(size({ ci: 1, night: 2 })),
+      plugins: [fc.unbiased()],
+      endOnFailure: true,
+    });
   },
 );

@@ -9,6 +9,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import type { Schedule } from '../../../src/testing/index.ts';
 import { startReplicatedLog } from '../../support/example-logs/replicated-log.ts';
 import { cases } from '../../support/runner/cases.ts';
+import { size } from '../../support/runner/night.ts';
 import { tellLogScenario } from './log-scenario.ts';
 
 /** The second mix lets a reset meet a connection that another fault holds up. */
@@ -55,7 +56,9 @@ it.each(mixes)(
     using _log = vi.spyOn(console, 'log').mockReturnValue();
     using _error = vi.spyOn(console, 'error').mockReturnValue();
     const drawn = schedules({ nodes: ['writer', ...logs], waitSecondsMax: 4, ...mix });
-    await fc.assert(fc.property(drawn, checkReplicatedLog), { numRuns: cases(50) });
+    await fc.assert(fc.property(drawn, checkReplicatedLog), {
+      numRuns: cases(size({ ci: 8, night: 50 })),
+    });
   },
 );
 
@@ -66,6 +69,6 @@ it.each(mixes)(
     const property = fc.property(drawn, async (schedule) => {
       expect(await tellLogScenario(schedule, { count: 3 })).toBeGreaterThan(0);
     });
-    await fc.assert(property, { numRuns: cases(50) });
+    await fc.assert(property, { numRuns: cases(size({ ci: 8, night: 50 })) });
   },
 );

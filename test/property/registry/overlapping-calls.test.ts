@@ -16,6 +16,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { FakeServer } from '../../support/fakes/fake-backend.ts';
 import { openOn } from '../../support/fakes/side-by-side.ts';
+import { size } from '../../support/runner/night.ts';
 
 // A backend loads this module at its first registration. Virtual time would not wait for that.
 await import('../../../src/checks/registrar.ts');
@@ -176,6 +177,6 @@ it('overlapping calls of a registry end as the same calls would one after the ot
       const targets: number[] = [];
       expect(await play(scenario, targets, true)).toEqual(await play(scenario, targets, false));
     }),
-    { numRuns: cases(400) },
+    { numRuns: cases(size({ ci: 120, night: 400 })) },
   );
 });

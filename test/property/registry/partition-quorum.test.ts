@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { cases } from '../../support/runner/cases.ts';
 import { expectOverall } from '../../support/runner/counterexample.ts';
+import { size } from '../../support/runner/night.ts';
 import { actions, playQuorumScenario, settledMs } from './quorum-scenario.ts';
 import type { Outcome, QuorumScenario, Step } from './quorum-scenario.ts';
 
@@ -114,7 +115,7 @@ async function assertNone(faults: 'staleReads' | 'needlessWaits'): Promise<Outco
       sums[name] += outcome.counts[name];
     expect(outcome[faults].slice(0, 1)).toEqual([]);
   });
-  await fc.assert(property, { numRuns: cases(300) });
+  await fc.assert(property, { numRuns: cases(size({ ci: 100, night: 300 })) });
   return sums;
 }
 
@@ -128,6 +129,9 @@ describe('under cuts at any moment, crashes, power losses, full, slow and lost d
 
   it('a partition has a holder wherever most of its group is, names what it waits for, and waits for nothing once all disks are back', async () => {
     const { majorities, allowedStops } = await assertNone('needlessWaits');
-    expectOverall(() => expect([majorities > 500, allowedStops > 5]).toEqual([true, true]));
+    expectOverall(() => {
+      expect(majorities).toBeGreaterThan(500 * size({ ci: 1 / 3, night: 1 }));
+      expect(allowedStops).toBeGreaterThan(5 * size({ ci: 1 / 3, night: 1 }));
+    });
   });
 });

@@ -7,12 +7,18 @@ import { describe, expect, it } from 'vitest';
 import { Schedule } from '../../../src/testing/index.ts';
 import { cases } from '../../support/runner/cases.ts';
 import { logScenarios } from '../../support/example-logs/log-faults.ts';
+import { size } from '../../support/runner/night.ts';
 import { tellLogScenario } from './log-scenario.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly three servers', () => {
   it.each([
     { what: 'with the settings of the example', options: {}, faultsMax: 2, numRuns: 1 },
-    { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
+    {
+      what: 'through many faults',
+      options: { count: 6 },
+      faultsMax: 6,
+      numRuns: size({ ci: 2, night: 6 }),
+    },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
     const property = fc.property(logScenarios(faultsMax), async (scenario) => {
       expect(await tellLogScenario(scenario, options)).toBeGreaterThan(0);

@@ -2,7 +2,7 @@
  * A thousand nodes in one process, which boot from one. Services change while members come and go; then ten
  * nodes crash, the network loses 30 %, and a part is cut off and comes back. Prints what it took.
  */
-// @module-tag long
+// @module-tag night
 
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';

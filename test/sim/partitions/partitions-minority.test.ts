@@ -326,7 +326,7 @@ describe('with three copies', () => {
     expect(status('a').counts['no-holder']).toBe(waiting);
   });
 
-  it('sound partitions resume at once beside a thousand lost ones', { tags: 'long' }, async () => {
+  it('sound partitions resume at once beside a thousand lost ones', { tags: 'night' }, async () => {
     const nodes = [...abc, 'd'];
     const { cluster, all, diskOf, wipe, status } = await diskCluster({
       nodes,

@@ -12,6 +12,7 @@ import { startCluster } from '../../../src/testing/index.ts';
 import type { Schedule } from '../../../src/testing/index.ts';
 import { seedOr } from '../../support/runner/seed.ts';
 import { ignore } from '../../support/simulation/timeline-of.ts';
+import { size } from '../../support/runner/night.ts';
 
 /** The server and the client do one piece of work a second. Each piece must reach `done` once, and in order. */
 type Program = (name: string, done: number[], isCorrect: boolean) => void;
@@ -95,8 +96,8 @@ describe.each([
     expect(counterexample?.[0].steps.filter(({ kind }) => kind !== 'pass')).toHaveLength(1);
   });
 
-  it('correctly passes 300 schedules', { tags: 'long' }, async () => {
+  it('correctly passes the schedules', { tags: 'long' }, async () => {
     const property = fc.property(resets, (schedule) => passes(schedule, true));
-    await fc.assert(property, { seed, numRuns: 300 });
+    await fc.assert(property, { seed, numRuns: size({ ci: 60, night: 300 }) });
   });
 });

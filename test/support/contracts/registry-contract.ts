@@ -317,23 +317,27 @@ export function describeRegistry(contract: Contract): void {
         for (const one of [near, late]) await one.deregister();
       });
 
-      it('carries the log example, changed in one line, while its servers are killed and cut off', async () => {
-        const { server } = fixture as Required<RegistryFixture>;
-        await using cluster = new LogCluster(
-          3,
-          moveLogExample(await fixture.processSetting('log')),
-        );
-        await expectLogSurvives(cluster, {
-          records: 40,
-          also: async (producer) => {
-            await resolved(b, 'log', 6);
-            await server.cut();
-            await producer.writes(40);
-            await server.mend();
-            await waitFor(() => !b.freeze.isFrozen && !a.freeze.isFrozen, { deadlineMs });
-          },
-        });
-      });
+      it(
+        'carries the log example, changed in one line, while its servers are killed and cut off',
+        { tags: 'night' },
+        async () => {
+          const { server } = fixture as Required<RegistryFixture>;
+          await using cluster = new LogCluster(
+            3,
+            moveLogExample(await fixture.processSetting('log')),
+          );
+          await expectLogSurvives(cluster, {
+            records: 40,
+            also: async (producer) => {
+              await resolved(b, 'log', 6);
+              await server.cut();
+              await producer.writes(40);
+              await server.mend();
+              await waitFor(() => !b.freeze.isFrozen && !a.freeze.isFrozen, { deadlineMs });
+            },
+          });
+        },
+      );
 
       it('is never without an instance while the server restarts, and registers all again', async () => {
         const { server } = fixture as Required<RegistryFixture>;

@@ -1,4 +1,4 @@
-/** `FOLKMOOT_CASES`: how many cases the properties draw, in percent of what CI draws. */
+/** `FOLKMOOT_CASES`: how many cases the properties generate, in percent of CI's number. */
 
 const text = process.env['FOLKMOOT_CASES'] ?? '10';
 if (!/^[1-9]\d*$/.test(text)) {
@@ -9,7 +9,7 @@ if (!/^[1-9]\d*$/.test(text)) {
 
 export const casesPercent = Number(text);
 
-/** The number of cases for a property of which CI draws `inCi`. */
+/** The number of cases for a property of which CI generates `inCi`. */
 export function cases(inCi: number): number {
   return Math.ceil((inCi * casesPercent) / 100);
 }

@@ -20,6 +20,7 @@ export interface TestFile {
   readonly path: string;
   readonly project: string;
   readonly isLong: boolean;
+  readonly isNight: boolean;
 }
 
 export function testFilesIn(folder: Folder): TestFile[] {
@@ -29,6 +30,6 @@ export function testFilesIn(folder: Folder): TestFile[] {
     const hasTag = (tag: string): boolean => text.includes(`// @module-tag ${tag}`);
     const tag = folders[folder].find(hasTag);
     const project = tag === undefined ? folder : `${folder}-${tag}`;
-    return { path, project, isLong: hasTag('long') };
+    return { path, project, isLong: hasTag('long'), isNight: hasTag('night') };
   });
 }

@@ -27,6 +27,11 @@ it('the CI workflow has a job for the checks, and one for each stage of the test
   expect(jobs.test.strategy.matrix.stage).toEqual(['checks', ...Object.keys(stages)]);
 });
 
+it('the nightly workflow runs each stage of the tests at its full size', () => {
+  const run = read('.github/workflows/nightly.yml').match(/(?<=test:night -- --stage=)\w+/g);
+  expect(run).toEqual(Object.keys(stages));
+});
+
 const files = trackedFiles();
 const scenarios = files.flatMap(({ path }) => /^stress\/([\w-]+)\.\w+$/.exec(path)?.[1] ?? []);
 const nightly = read('.github/workflows/nightly.yml').match(/(?<=run stress -- )[\w-]+/g) ?? [];
