@@ -17,6 +17,7 @@ const impliedByReturn: ReadonlySet<StepKind> = new Set(['started', 'drained', 'w
 export class InstanceStory {
   readonly happened: Repeated[] = [];
   #last: InstanceEvent;
+  #restarts = 0;
   #hasPassed = true;
   #hasReplacedCritical = false;
 
@@ -34,8 +35,7 @@ export class InstanceStory {
   }
 
   get restarts(): number {
-    const restarts = this.happened.filter(({ kind }) => kind === 'restarted');
-    return restarts.reduce((sum, { count }) => sum + count, 0);
+    return this.#restarts;
   }
 
   add(given: StepKind, event: InstanceEvent): void {
@@ -47,6 +47,7 @@ export class InstanceStory {
         this.happened.findLastIndex((past) => !impliedByReturn.has(past.kind)) + 1;
     }
     if (isReturn || kind === 'came') this.#hasPassed = event.status !== 'critical';
+    if (kind === 'restarted') this.#restarts += 1;
     if (kind === 'started') this.#hasPassed = true;
     const latest = this.happened.at(-1);
     if (latest?.kind === kind) latest.count += 1;
