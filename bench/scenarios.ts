@@ -20,6 +20,7 @@ import { largeJoin } from './scenarios/large-join.ts';
 import { lostMachines, lostSimulated } from './scenarios/lost.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
+import { monitoring } from './scenarios/monitoring.ts';
 import { partitions } from './scenarios/partitions.ts';
 import { planted } from './scenarios/planted.ts';
 import { readers } from './scenarios/readers.ts';
@@ -58,6 +59,7 @@ export const scenarios: readonly Scenario[] = [
   rpc,
   consulPorts,
   largeFleet,
+  monitoring,
   reload,
   httpChecks,
   storedFollower,

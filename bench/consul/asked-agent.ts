@@ -20,6 +20,10 @@ export interface AskedAgent extends AsyncDisposable {
   readonly child: Child;
 }
 
+export interface BuildAgent extends AskedAgent {
+  readonly rpc: string;
+}
+
 export const service = 'web';
 /** That of both agents. */
 export const nodeName = 'bench';
@@ -72,7 +76,7 @@ export async function startConsul(ownFlags: readonly string[] = []): Promise<Ask
 export async function startBuild(
   build: Build,
   ownFlags: readonly string[] = [],
-): Promise<AskedAgent> {
+): Promise<BuildAgent> {
   const http = `127.0.0.1:${await freePort('127.0.0.1')}`;
   const dns = `127.0.0.1:${await freePort('127.0.0.1')}`;
   const agent = await launchFolkmootAgent({
@@ -86,8 +90,9 @@ export async function startBuild(
       ...ownFlags,
     ],
   });
-  const { address: gossip, child } = agent;
-  return { http, dns, gossip, child, [Symbol.asyncDispose]: () => agent[Symbol.asyncDispose]() };
+  const { address: gossip, rpcAddress: rpc, child } = agent;
+  const dispose = (): PromiseLike<void> => agent[Symbol.asyncDispose]();
+  return { http, dns, gossip, rpc, child, [Symbol.asyncDispose]: dispose };
 }
 
 async function startFolkmoot(): Promise<AskedAgent> {

@@ -2,7 +2,7 @@
 
 import type { Resources } from '../../test/support/processes/resources.ts';
 import { startBuild, startConsul, whenAnswering } from '../consul/asked-agent.ts';
-import type { AskedAgent } from '../consul/asked-agent.ts';
+import type { AskedAgent, BuildAgent } from '../consul/asked-agent.ts';
 import type { Build } from '../harness/builds.ts';
 import { until } from '../harness/pause.ts';
 import { Fleet } from '../readers/fleet.ts';
@@ -35,7 +35,7 @@ export async function filledBuild(
   resources: Resources,
   build: Build,
   members: number,
-): Promise<FilledAgent> {
+): Promise<FilledAgent & { readonly agent: BuildAgent; readonly fleet: Fleet }> {
   const agent = resources.add(await startBuild(build));
   await whenAnswering(agent);
   const checks = [{ name: 'http', status: 'passing', kind: 'http' }] as const;
@@ -50,7 +50,7 @@ export async function filledBuild(
   const hasLast = async (): Promise<boolean> =>
     ((await (await fetch(url)).json()) as readonly unknown[]).length > servicesEach;
   if (!(await until(hasLast, deadlineMs, 200))) throw new Error('not all instances are found');
-  return { agent, setStatus: (member, status) => fleet.setStatus(member, status) };
+  return { agent, fleet, setStatus: (member, status) => fleet.setStatus(member, status) };
 }
 
 export async function filledConsul(resources: Resources, members: number): Promise<FilledAgent> {
