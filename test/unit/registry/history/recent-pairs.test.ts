@@ -15,8 +15,8 @@ it('tells pairs apart whose strings would join to the same text', () => {
 
 it.each(['first', 'second'])('keeps the latest pairs when their %s strings differ', (varied) => {
   const pairs = new RecentPairs<number>(10);
-  const keys = Array.from({ length: 100 }, (_, at) =>
-    varied === 'first' ? ([`${at}`, 'a'] as const) : (['a', `${at}`] as const),
+  const keys = Array.from({ length: 100 }, (_, at): [string, string] =>
+    varied === 'first' ? [`${at}`, 'a'] : ['a', `${at}`],
   );
   for (const [at, key] of keys.entries()) pairs.set(...key, at);
   const kept = keys.flatMap((key) => pairs.get(...key) ?? []);
