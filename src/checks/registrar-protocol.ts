@@ -10,19 +10,16 @@ import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
   /**
-   * Registers an instance, or replaces the registration with the same id. Unchanged checks keep running. A changed
-   * check keeps its old status until it has its first result.
-   */
-  | { readonly kind: 'register'; readonly registration: RegistrationSpec }
-  /**
-   * Registers and deregisters several instances, all or none. The registrar of 0.16.0 does not know this request, so only
-   * what never shares its node may rely on it, such as the agent.
+   * Registers and deregisters instances, all or none. A registration replaces the one with the same id. Unchanged checks
+   * keep running. A changed check keeps its old status until it has its first result.
    */
   | {
       readonly kind: 'change-together';
       readonly registrations: readonly RegistrationSpec[];
       readonly removed: readonly string[];
     }
+  /** `change-together` for one instance. Only a process of 0.17.0 that shares this node sends it. */
+  | { readonly kind: 'register'; readonly registration: RegistrationSpec }
   /** With `awaitSpread`, the reply is sent only after the change has been gossiped to other nodes. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)

@@ -60,6 +60,11 @@ export interface RegistrarOptions extends Partial<CheckHostOptions> {
 type RequestOf<Kind extends RegistrarRequest['kind']> = Extract<RegistrarRequest, { kind: Kind }>;
 type ServiceContext = Omit<CheckContext, 'resumed' | 'start' | 'answeredAt'>;
 
+interface Announcement {
+  readonly removed?: readonly string[];
+  readonly awaitSpread?: boolean;
+}
+
 const done: RegistrarReply = { ok: true, outputs: [] };
 
 export class Registrar {
@@ -102,7 +107,7 @@ export class Registrar {
       case 'change-together':
         return this.#change(request.registrations, request.removed);
       case 'deregister':
-        return this.#deregister(request.id, request.awaitSpread);
+        return this.#deregister(request);
       case 'set-mode':
         return this.#setMode(request);
       case 'set-needed':
@@ -169,7 +174,7 @@ export class Registrar {
     const concernsNode = changes.some(({ before, now }) => (now ?? before)?.isOfNode);
     // The other services go first, so that they are up to date when the caller gets its reply.
     if (concernsNode) this.#followNodeHealth(fresh);
-    const result = await this.#announce(fresh, removed, false);
+    const result = await this.#announce(fresh, { removed });
     if (this.#isClosed) return closed;
     for (const { id, before, now } of changes) {
       // The instance may have expired meanwhile.
@@ -242,14 +247,17 @@ export class Registrar {
     const registered = this.#registered.get(id);
     if (registered === undefined) return;
     if (registered.isOfNode) this.#followNodeHealth();
-    const result = await this.#announce([registered], [], false);
+    const result = await this.#announce([registered]);
     // A node that is leaving refuses each write, and has withdrawn its services.
     if (result.ok || this.#isClosed || result.error.code === 'ERR_STATE') return;
     const fields = { id, code: result.error.code, reason: result.error.message };
     this.#options.note({ level: 'warn', text: 'a verdict could not be announced', fields });
   }
 
-  async #deregister(id: string, awaitSpread: boolean): Promise<RegistrarReply> {
+  async #deregister({
+    id,
+    awaitSpread,
+  }: Omit<RequestOf<'deregister'>, 'kind'>): Promise<RegistrarReply> {
     const registered = this.#replace(id, undefined);
     this.#stopUnused(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
@@ -264,7 +272,7 @@ export class Registrar {
     const registered = this.#registered.get(id);
     if (registered === undefined) return unknown(id);
     const undo = registered.setMode(state);
-    const result = await this.#announce([registered], [], awaitSpread);
+    const result = await this.#announce([registered], { awaitSpread });
     if (result.ok) return done;
     undo();
     // A backend repeats its latest write, so the refused mode would otherwise take effect later.
@@ -293,13 +301,12 @@ export class Registrar {
     this.#options.expired(expiry);
     const text = 'a service is deregistered: it was critical for too long';
     this.#options.note({ level: 'warn', text, fields: { ...expiry } });
-    return this.#deregister(id, false);
+    return this.#deregister({ id, awaitSpread: false });
   }
 
   #announce(
     instances: readonly Registered[],
-    removed: readonly string[],
-    awaitSpread: boolean,
+    { removed = [], awaitSpread = false }: Announcement = {},
   ): Promise<CommandResult> {
     const services: { id: string; body: Bytes | null }[] = [];
     for (const registered of instances) {

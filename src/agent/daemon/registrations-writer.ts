@@ -71,9 +71,9 @@ export class RegistrationsWriter {
       saver.fault !== undefined && isUndone(change, this.#onDisk, present())
         ? saver.fault
         : undefined;
-    registry.own.registrations.onChange = async (isRenewal, isMinor) => {
-      if (isRenewal) saver.soon();
-      else await (isMinor ? within(minorChangeMsMax, saver.now()) : saver.now());
+    registry.own.registrations.onChange = async (change) => {
+      if (change === 'renewal') saver.soon();
+      else await (change === 'minor' ? within(minorChangeMsMax, saver.now()) : saver.now());
     };
     // A status is published without being stored if the disk is too slow. Store it afterwards.
     registry.changed$

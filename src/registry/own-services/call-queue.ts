@@ -1,6 +1,17 @@
 /**
- * The one place that puts the calls on this node's services in order. Calls for one id run one after the other. A
- * report overtakes the calls that cannot change its result, because a TTL would lapse behind a write that hangs.
+ * Puts the calls on this node's services in order. Calls for one id run one after the other. A report overtakes the
+ * calls that cannot change its result, because a TTL would lapse behind a write that hangs.
+ *
+ * | mode       | calls                                                      | why                                  |
+ * | ---------- | ---------------------------------------------------------- | ------------------------------------ |
+ * | `overtake` | a report                                                   | It must not wait for a write.        |
+ * | `inOrder`  | a change of the mode or the record; the result of an alias | They leave the checks as they are.   |
+ * | `barrier`  | a registration, a deregistration, a change of the checks   | A report needs the checks they make. |
+ * |            | a report behind a barrier                                  | Reports keep their order.            |
+ * | `alone`    | a start, a reload, an edit that takes from another service | They concern several ids.            |
+ *
+ * `register` first waits `inOrder` in a second queue, until the service that has its id has left. In the main queue, it
+ * would block the drain and the deregistration of that service.
  */
 
 import { Deferred } from '../../utils/deferred.ts';
@@ -30,12 +41,12 @@ export class CallQueue {
 
   /** Queues a call that reports may overtake. If nothing is pending, the call begins at once. */
   inOrder<T>(id: string, call: () => Promise<T>): Promise<T> {
-    return this.#run(id, call, 0);
+    return this.#run(id, call, { isBarrier: false });
   }
 
   /** Queues a call that reports must wait for, such as one that starts or stops checks. */
   barrier<T>(id: string, call: () => Promise<T>): Promise<T> {
-    return this.#run(id, call, 1);
+    return this.#run(id, call, { isBarrier: true });
   }
 
   /** Makes a call at once. Later calls wait for it. If the registrar has lost the service, `retry` runs in order. */
@@ -49,27 +60,31 @@ export class CallQueue {
 
   /** Queues a call that may change any service. It is a barrier for all ids. */
   alone<T>(call: () => Promise<T>): Promise<T> {
-    return this.#run(allIds, call, 1);
+    return this.#run(allIds, call, { isBarrier: true });
   }
 
-  async #run<T>(id: string | typeof allIds, call: () => Promise<T>, barriers: 0 | 1): Promise<T> {
+  async #run<T>(
+    id: string | typeof allIds,
+    call: () => Promise<T>,
+    { isBarrier }: { readonly isBarrier: boolean },
+  ): Promise<T> {
     const lane = this.#lanes.getOrInsert(id, { calls: 0, barriers: 0, tail: undefined });
     if (id !== allIds && lane.calls >= registrationCallsMax) {
       const message = `${registrationCallsMax} calls for the service ${id} are waiting already. Await them.`;
       throw new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
     }
     const ahead = id === allIds ? [...this.#lanes.values()] : [this.#lanes.get(allIds), lane];
-    const earlier = ahead.flatMap((one) => one?.tail ?? []);
+    const earlier = ahead.flatMap((other) => other?.tail ?? []);
     const done = new Deferred();
     lane.tail = done.promise;
     lane.calls += 1;
-    lane.barriers += barriers;
+    if (isBarrier) lane.barriers += 1;
     try {
-      for (const one of earlier) await one;
+      for (const tail of earlier) await tail;
       return await call();
     } finally {
       lane.calls -= 1;
-      lane.barriers -= barriers;
+      if (isBarrier) lane.barriers -= 1;
       if (lane.calls === 0) this.#lanes.delete(id);
       done.resolve();
     }

@@ -5,8 +5,8 @@
 
 import { nodeRecordId, nodeRecordService } from '../../model/services/service.ts';
 import { isSuspended, suspended } from '../options/suspended-check.ts';
+import type { Reconciler } from './reconciler.ts';
 import type { NamedCheck, NamedService, WantedService } from './registration-types.ts';
-import type { Registrations } from './registrations.ts';
 
 export type DeclaredCheck = NamedCheck & { readonly id: string };
 
@@ -18,17 +18,17 @@ export const nodeInput: NamedService = { service: nodeRecordService, id: nodeRec
 /** The changes that suspend the checks whose ids are taken, and resume those whose ids are free again. */
 export function displacedChecks(
   declared: DeclaredChecks,
-  registrations: Registrations,
+  reconciler: Reconciler,
 ): readonly WantedService[] {
-  return [...declared].flatMap(([id, checks]) => changeOf(id, checks, registrations) ?? []);
+  return [...declared].flatMap(([id, checks]) => changeOf(id, checks, reconciler) ?? []);
 }
 
 function changeOf(
   id: string,
   declared: readonly DeclaredCheck[],
-  registrations: Registrations,
+  reconciler: Reconciler,
 ): WantedService | undefined {
-  const known = registrations.get(id);
+  const known = reconciler.get(id);
   // Nobody is offered a service that a client has removed. But the node has no record while it has no checks.
   if (known === undefined && id !== nodeRecordId) return undefined;
   const present = known?.desired.input.checks ?? [];
@@ -36,7 +36,7 @@ function changeOf(
   const begun: NamedCheck[] = [];
   for (const check of declared) {
     const { id: checkId, ...withoutId } = check;
-    const holder = registrations.withCheck(checkId);
+    const holder = reconciler.withCheck(checkId);
     const isTaken = holder !== undefined && holder !== known;
     const now = present.find(({ name }) => name === check.name);
     if (isTaken && now === undefined) {

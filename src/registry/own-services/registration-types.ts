@@ -41,6 +41,16 @@ export interface DesiredService {
   readonly attachment?: Attachment | undefined;
 }
 
+/** The reconciler's record of one service. Others only read it. */
+export interface Target {
+  /** The latest state that the registrar has not refused. */
+  desired: DesiredService;
+  /** The state that is on its way to the registrar. Its checks can run before the answer arrives. */
+  proposed: DesiredService | undefined;
+  /** While an instance is needed, a check that times out does not take it out of service. */
+  isNeeded: boolean;
+}
+
 /** What an id is to be. */
 export interface WantedService {
   readonly input: ServiceInput & { readonly id: string };

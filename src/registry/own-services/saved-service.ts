@@ -54,16 +54,23 @@ export function isUndone(
   return kind === 'maintenance' ? before !== now : before && !now;
 }
 
-/** Whether two states differ at most in the outputs and times of their reports. */
-export function isSameButForReports(
-  a: SavedService | undefined,
-  b: SavedService | undefined,
-): boolean {
+/**
+ * How much a call has changed the saved state. A `renewal` has only restarted a TTL. A `minor` change leaves all
+ * statuses and definitions as they are, as a new output or a repeated registration does.
+ */
+export type ChangeKind = 'renewal' | 'minor' | 'major';
+
+/** A change is minor if two states differ at most in the outputs and times of their reports. */
+export function changeBetween(
+  before: SavedService | undefined,
+  after: SavedService | undefined,
+): ChangeKind {
+  if (before === undefined || after === undefined) return 'major';
   const essence = (saved: SavedService): object => ({
     ...saved,
     reports: saved.reports.map(({ check, status }) => [check, status]),
   });
-  return a !== undefined && b !== undefined && isDeepStrictEqual(essence(a), essence(b));
+  return isDeepStrictEqual(essence(before), essence(after)) ? 'minor' : 'major';
 }
 
 /**

@@ -77,7 +77,7 @@ async function changeMaintenance(
   const { own, controls } = registry;
   const isOn = action === 'enable';
   const affected = target === undefined ? [...own.registrations.services.values()] : [target];
-  const before = target ? target.desired.mode.maintenance : own.registrations.maintenanceReason;
+  const before = target ? target.desired.mode.maintenance : own.maintenanceReason;
   if (!force && before !== undefined && !mark.test(before)) {
     throw refusal(`Its maintenance has begun locally. To change it, give -force: '${before}'`);
   }

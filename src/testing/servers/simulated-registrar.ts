@@ -13,7 +13,8 @@ export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenReg
   const registrar = new Registrar(options);
   return Promise.resolve({
     request: (request) => {
-      const refused = request.kind === 'register' ? refusal(request.registration) : undefined;
+      const refused =
+        request.kind === 'change-together' ? refusal(request.registrations) : undefined;
       return refused === undefined ? registrar.request(request) : Promise.resolve(refused);
     },
     ran: (result) => registrar.ran(result),
@@ -28,10 +29,10 @@ function isOfServe(probe: CheckProbe): boolean {
   return probe.url.startsWith('http:') && ownCheckHeader in probe.headers;
 }
 
-function refusal({ checks }: RegistrationSpec): RegistrarReply | undefined {
-  const check = checks.find(
-    ({ probe }) => isFrom(probe, 'network', 'process') && !isOfServe(probe),
-  );
+function refusal(registrations: readonly RegistrationSpec[]): RegistrarReply | undefined {
+  const check = registrations
+    .flatMap(({ checks }) => checks)
+    .find(({ probe }) => isFrom(probe, 'network', 'process') && !isOfServe(probe));
   if (check === undefined) return undefined;
   const { kind } = check.probe;
   const text = `A simulated node has no ${kind} checks, because it has no real network and starts no processes. Give a function check (run) or a TTL.`;

@@ -113,7 +113,8 @@ export class RegistrarFixture {
   }
 
   async register(...args: Parameters<typeof registration>): Promise<string> {
-    const request = { kind: 'register', registration: registration(...args) } as const;
+    const registrations = [registration(...args)];
+    const request = { kind: 'change-together', registrations, removed: [] } as const;
     const reply = await this.registrar.request(request);
     // Its checks have begun.
     await settled();

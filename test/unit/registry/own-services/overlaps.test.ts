@@ -39,8 +39,8 @@ describe('during a deregistration', () => {
     const { own } = (await node.open()) as ServiceRegistry;
     await own.put(named('a'), kept);
     await Promise.all([own.remove('a'), own.put(named('b'), kept)]);
-    expect(node.requests.at(-1)).toHaveProperty('registration.record.id', 'b');
-    expect(node.requests.at(-1)).not.toHaveProperty('registration.starts');
+    expect(node.requests.at(-1)).toHaveProperty('registrations.0.record.id', 'b');
+    expect(node.requests.at(-1)).not.toHaveProperty('registrations.0.starts');
   });
 
   it('the requests of the Consul port succeed in their order', async () => {
@@ -95,7 +95,7 @@ it('a report is sent again if a restarted registrar does not know the service ye
     throw new FolkmootError('ERR_STATE', 'unknown', { state: 'deregistered' });
   };
   await registration.report('ttl', 'warning');
-  expect(node.kinds).toEqual(['register', 'report', 'register', 'report']);
+  expect(node.kinds).toEqual(['change-together', 'report', 'change-together', 'report']);
 });
 
 describe.each(['read', 'shadow'] as const)('while a write to the %s backend hangs', (side) => {

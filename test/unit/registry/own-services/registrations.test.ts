@@ -134,7 +134,13 @@ describe('a registration', () => {
       registration.deregister(),
     ];
     await Promise.all(calls);
-    expect(node.kinds).toEqual(['register', 'register', 'set-mode', 'register', 'deregister']);
+    expect(node.kinds).toEqual([
+      'change-together',
+      'change-together',
+      'set-mode',
+      'change-together',
+      'deregister',
+    ]);
     expect(registration.instance).toBeUndefined();
     expect(registry.resolve('log', { healthy: false })).toEqual([]);
   });
@@ -239,7 +245,7 @@ describe('a registration', () => {
     const registry = await node.open();
     const registration = await registry.register({ service: 'log', port: 1 });
     await Promise.all([registration.deregister(), registration[Symbol.asyncDispose]()]);
-    expect(node.kinds).toEqual(['register', 'deregister']);
+    expect(node.kinds).toEqual(['change-together', 'deregister']);
     for (const call of [
       registration.update({ port: 2 }),
       registration.maintenance(true),
@@ -266,7 +272,7 @@ describe('a registration', () => {
     expect(registration.instance).toBeUndefined();
     expect(registry.registrations.size).toBe(0);
     await registration.deregister();
-    expect(node.kinds).toEqual(['register']);
+    expect(node.kinds).toEqual(['change-together']);
   });
 
   it('stays ended when it expires while it is being changed', async () => {
@@ -275,7 +281,7 @@ describe('a registration', () => {
     const checks = [{ ttlMs: 10 }];
     const registration = await registry.register({ service: 'log', port: 1, checks });
     node.before = ({ kind }) => {
-      if (kind === 'register') node.expire('log', 'ttl');
+      if (kind === 'change-together') node.expire('log', 'ttl');
     };
     await expect(registration.update({ port: 2 })).rejects.toMatchObject({ code: 'ERR_STATE' });
     expect(registry.resolve('log', { healthy: false })).toEqual([]);

@@ -13,7 +13,7 @@ describe('when the thread is lost', () => {
     await registry.register({ service: 'log', port: 1, checks: [{ tcp: true, tls: {} }] });
     node.restart();
     await turn();
-    expect(node.kinds).toEqual(['trust', 'register', 'trust', 'register']);
+    expect(node.kinds).toEqual(['trust', 'change-together', 'trust', 'change-together']);
     await registry.close();
   });
 
@@ -27,15 +27,17 @@ describe('when the thread is lost', () => {
     node.requests.length = 0;
     node.restart();
     await turn();
-    expect(node.kinds).toEqual(['watch-main', 'register']);
+    expect(node.kinds).toEqual(['watch-main', 'change-together']);
     expect(node.requests[1]).toMatchObject({
-      registration: {
-        record: { id: 'log', mode: 'maintenance' },
-        resumed: [
-          { name: 'tcp', status: 'passing' },
-          { name: 'event-loop', status: 'critical' },
-        ],
-      },
+      registrations: [
+        {
+          record: { id: 'log', mode: 'maintenance' },
+          resumed: [
+            { name: 'tcp', status: 'passing' },
+            { name: 'event-loop', status: 'critical' },
+          ],
+        },
+      ],
     });
     await registry.close();
   });
