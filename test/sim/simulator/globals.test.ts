@@ -1,6 +1,6 @@
 /** The simulator replaces the globals only while a server's code can run. */
 
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncLocalStorage, executionAsyncResource } from 'node:async_hooks';
 import { createSocket } from 'node:dgram';
 import type { Socket as UdpSocket } from 'node:dgram';
 import callbackDns from 'node:dns';
@@ -39,6 +39,15 @@ it('the simulator keeps a server in virtual time if the test wakes it between tw
   const began = cluster.now;
   await cluster.until(rung.promise);
   expect(cluster.now - began).toBe(30_000);
+});
+
+it('the simulator does not make Node.js track promises, which would slow them all down', async () => {
+  using cluster = await startCluster({ nodes: 1 }, () => undefined);
+  const isTracked = async () => {
+    await Promise.resolve();
+    return executionAsyncResource() instanceof Promise;
+  };
+  expect(await cluster.call('n1', isTracked)).toBe(false);
 });
 
 it.each(['setTimeout', 'setInterval', 'setImmediate'] as const)(
