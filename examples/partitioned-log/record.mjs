@@ -54,15 +54,21 @@ export function hasKey(line, key) {
   return nameOf(line).startsWith(`${JSON.stringify(key)}\t`);
 }
 
+/** Splits bytes into lines, without the cost of a stream. */
+export function* linesIn(bytes) {
+  for (let start = 0, end; (end = bytes.indexOf(10, start) + 1) > 0; start = end) {
+    yield bytes.subarray(start, end);
+  }
+}
+
 /** Splits a stream of bytes into lines. Drops a last line that has no end. */
 export async function* linesOf(chunks) {
-  let unfinished = [];
+  const unfinished = [];
   for await (const chunk of chunks) {
     let start = 0;
-    for (let end = chunk.indexOf(10); end !== -1; end = chunk.indexOf(10, start)) {
-      yield Buffer.concat([...unfinished, chunk.subarray(start, end + 1)]);
-      unfinished = [];
-      start = end + 1;
+    for (const line of linesIn(chunk)) {
+      yield Buffer.concat([...unfinished.splice(0), line]);
+      start += line.length;
     }
     unfinished.push(chunk.subarray(start));
   }

@@ -3,6 +3,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 
 import { freePort } from '../../support/machine/ports.ts';
@@ -21,7 +22,7 @@ it('compiles with strict types, and has no cast', async () => {
   expect(code).not.toMatch(/ as |: any\b/);
 });
 
-it('keeps overwrites and deletes through a lost disk and a crash of all servers', async () => {
+it('keeps overwrites and deletes through a lost disk and a crash of all servers, and reports a damaged copy', async () => {
   // Inside the repository, a program finds the package by its name.
   mkdirSync(join(root, '.cache'), { recursive: true });
   const folder = folderUntil(onTestFinished, join(root, '.cache'));
@@ -68,6 +69,15 @@ it('keeps overwrites and deletes through a lost disk and a crash of all servers'
 
   // The disk of `a` never returns, and that of `c` has missed two writes.
   await Promise.all(first.map((child) => child.kill()));
-  for (const server of [b, c]) start(server);
+  start(b);
+  const damaged = start(c);
   expect(await waitFor(() => readAll(c), patience)).toEqual(['blue', null, 'old']);
+
+  // The index of the keys now begins on a page that does not exist.
+  using db = new DatabaseSync(join(c.DATA, 'kv.db'), { defensive: false, timeout: 10_000 });
+  db.exec(`PRAGMA writable_schema = ON;
+    UPDATE sqlite_schema SET rootpage = 999 WHERE type = 'index' AND tbl_name = 'kv';
+    PRAGMA schema_version = 99`);
+  void call(c, 'colour').catch(() => {});
+  await waitFor(() => damaged.text().includes('the copy of a partition is bad'), patience);
 });

@@ -86,7 +86,7 @@ export class Time {
   }
 
   /** The same ids in each run, but in no order. */
-  drawId(): string {
+  randomId(): string {
     return shortHashOf(String((this.#ids += 1)));
   }
 
@@ -173,7 +173,7 @@ export class Server {
     }
     this.#registrations.set('log', this.#registration());
     this.partitions = new ServicePartitions(
-      { registries: [registry], clock: time, drawId: () => time.drawId(), owning: new Set() },
+      { registries: [registry], clock: time, randomId: () => time.randomId(), owning: new Set() },
       'log',
       options,
     );

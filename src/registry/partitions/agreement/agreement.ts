@@ -66,7 +66,7 @@ export const diskOf = (member: Member): string => member.slice(0, member.indexOf
 export const nodeOf = (member: Member): string => member.slice(member.indexOf('@') + 1);
 export const isWitness = (member: Member): boolean => member.endsWith('@');
 export const replicasOf = (group: Group): Group => group.filter((member) => !isWitness(member));
-export const majorityOf = (group: Group): number => Math.floor(group.length / 2) + 1;
+export const majorityOf = (all: readonly unknown[]): number => Math.floor(all.length / 2) + 1;
 
 export function hasDisk(group: Group, member: Member): boolean {
   const prefix = member.slice(0, member.indexOf('@') + 1);

@@ -55,7 +55,7 @@ export class DiskGroups {
   }
 
   /** Takes the first rows of a new cluster. Their members have signed them, so nobody needs to ask for them. */
-  found(rows: ReadonlyMap<number, Row>): void {
+  bootstrap(rows: ReadonlyMap<number, Row>): void {
     for (const [partition, row] of rows) {
       this.announce(partition, row);
       for (const member of row.group)

@@ -61,7 +61,9 @@ export class GroupHealth {
     this.received = received;
     this.replicas = replicasOf(row.group);
     this.holders = view.holders.peersOf(partition);
-    this.#lost = this.replicas.filter((member) => this.#isLost(member));
+    // Few partitions have a lost copy, and this is quicker than to look each member up.
+    const hasLost = received.values().some(({ copy }) => copy === 'lost');
+    this.#lost = hasLost ? this.replicas.filter((member) => this.#isLost(member)) : [];
     this.intact = sourcesOf(row, this.#lost);
   }
 

@@ -1,15 +1,15 @@
 /** Answers the tickets of other instances with receipts, and keeps that in order with `acquire`, `sync` and `release`. */
 
 import { FolkmootError } from '../../../model/error.ts';
-import { nameKey } from '../../../model/services/service.ts';
 import { abortable } from '../../../node/abort.ts';
 import type { ServiceInstance } from '../../api.ts';
+import { nodeOf } from '../agreement/agreement.ts';
 import type { Answer, PartitionOrigin, Partitions } from '../api.ts';
 import type { Peer } from '../claims/peers.ts';
 import type { OwnContext } from '../local/own-context.ts';
 import type { Replication } from '../local/replication.ts';
 import { withAskEach } from './ask-each.ts';
-import { encodeReceipt, parseTicket } from './tickets.ts';
+import { addresseeOf, encodeReceipt, parseTicket } from './tickets.ts';
 import type { Ticket } from './tickets.ts';
 
 /** While a disk hangs, its writes pile up here, although their senders have given up. */
@@ -26,8 +26,8 @@ export class Answers {
   /** The partitions that have had a write since an instance has last gone. */
   readonly #written = new Set<number>();
   #listedProcesses = new Set<string>();
-  /** The key of this instance, as of the latest review. */
-  #ownKey: string | undefined;
+  /** How tickets name this instance, as of the latest review. */
+  #addressee: string | undefined;
 
   constructor(options: OwnContext, replication: Replication) {
     this.#options = options;
@@ -38,7 +38,7 @@ export class Answers {
   review(ownKey: string): readonly number[] {
     const listed = new Set(this.#options.view.holders.peers.values().map(({ process }) => process));
     const hasOneGone = !this.#listedProcesses.isSubsetOf(listed);
-    this.#ownKey = ownKey;
+    this.#addressee = addresseeOf(this.#options.service, ownKey);
     this.#listedProcesses = listed;
     if (!hasOneGone) return [];
     const due = [...this.#written];
@@ -53,23 +53,23 @@ export class Answers {
   ): Promise<Answer<Awaited<T>>> {
     const ticket = parseTicket(text);
     const { kind, id, partition, asked } = ticket;
-    const isAddressee =
-      ticket.to === this.#ownKey && nameKey(ticket.service) === nameKey(partitions.service);
-    if (!isAddressee || !partitions.holds(partition)) throw this.#notHeldError(partition);
+    if (ticket.to !== this.#addressee || !partitions.holds(partition))
+      throw this.#notHeldError(partition);
     if (needsSync(ticket, this.#options.view.holders.peersOf(partition)))
       partitions.requestSync(partition);
     if (kind === 'write') this.#written.add(partition);
 
     // A read needs the quorum from before its work, and a write that from after it.
-    const quorumBefore = partitions.quorumOf(partition, asked);
+    const quorumBefore = kind === 'read' ? this.#replication.quorumOf(partition, asked) : 0;
     const replacements = this.#replacements.get(partition);
     const value = await (kind === 'read' ? work(partition) : this.#store(partition, work));
     // Nothing waits for a read, or one that hangs would stop all repairs. So its copy may have been replaced under it.
     if (this.#replacements.get(partition) !== replacements) throw this.#notHeldError(partition);
-    const quorumAfter = partitions.quorumOf(partition, asked);
+    const quorumAfter = this.#replication.quorumOf(partition, asked);
     const quorum = kind === 'catch-up' ? 1 : Math.max(quorumBefore, quorumAfter);
     const group = this.#replication.versionOf(partition);
-    return { receipt: encodeReceipt({ id, quorum, group }), value };
+    const hasValue = kind === 'read' && value !== undefined;
+    return { receipt: encodeReceipt({ id, quorum, hasValue, group }), value };
   }
 
   async acquire(
@@ -140,5 +140,5 @@ export class Answers {
 /** Whether a holder lacks a write: the sender says so, or does not know all holders. */
 function needsSync({ kind, asked }: Ticket, holders: readonly Peer[]): boolean {
   if (kind !== 'write') return kind === 'catch-up';
-  return holders.some(({ node, isUsable }) => isUsable && !asked.includes(node));
+  return holders.some(({ member, isUsable }) => isUsable && !asked.includes(nodeOf(member)));
 }

@@ -2,13 +2,13 @@
 
 import { randomUUID } from 'node:crypto';
 
-import { optionError } from '../../../options/option-error.ts';
+import { FolkmootError } from '../../../model/error.ts';
 import { Deferred } from '../../../utils/deferred.ts';
 import type { ServiceInstance } from '../../api.ts';
 import type { AskHolder, MoveContext } from '../api.ts';
-import { identify } from '../claims/peers.ts';
+import { identify, shortHashOf } from '../claims/peers.ts';
 import type { OwnContext } from '../local/own-context.ts';
-import { askWith } from './tickets.ts';
+import { addresseeOf, askWith } from './tickets.ts';
 import type { Ticket } from './tickets.ts';
 
 interface Move {
@@ -29,7 +29,8 @@ export async function withAskEach(
     const askOne = async (holder: ServiceInstance): Promise<T> => {
       const { key, node } = identify(holder);
       const kind = call === 'acquire' ? 'read' : 'sync';
-      const ticket: Ticket = { kind, id: randomUUID(), service, partition, to: key, asked: [node] };
+      const to = addresseeOf(service, key);
+      const ticket: Ticket = { kind, partition, to, asked: [shortHashOf(node)], id: randomUUID() };
       const { value } = await askWith(ask, holder, ticket, { signal, abort: result.reject });
       // `acquire` stores the value next.
       await noteFile?.reserved;
@@ -46,6 +47,7 @@ export async function withAskEach(
   // The program may have caught an error, or forgotten to wait.
   await Promise.all(results);
   // A program that keeps the note itself may also move its data without tickets.
-  if (noteFile !== undefined && holders.length > 0 && results.length === 0)
-    throw optionError(call, run, 'Let it call askEach, even if it has nothing to copy.');
+  if (noteFile === undefined || holders.length === 0 || results.length > 0) return;
+  const message = `${call} has ended without calling askEach. Call it even if there is nothing to copy.`;
+  throw new FolkmootError('ERR_OPTION', message, { option: call });
 }

@@ -6,28 +6,34 @@ import { FolkmootError } from '../../../model/error.ts';
 import { backOffMs } from '../../../utils/back-off.ts';
 import { errorMessage } from '../../../utils/error-message.ts';
 import type { Clock } from '../../clock.ts';
+import { majorityOf, nodeOf } from '../agreement/agreement.ts';
 import type { AskHolder } from '../api.ts';
 import type { Peer } from '../claims/peers.ts';
 import { countNodes, isOlder, quorumAmong } from './quorum.ts';
 import type { Reply } from './quorum.ts';
-import { askWith } from './tickets.ts';
+import { addresseeOf, askWith } from './tickets.ts';
 import type { Ticket } from './tickets.ts';
 
-export type Holder = Pick<Peer, 'node' | 'key' | 'process' | 'holder'>;
+export type Holder = Pick<Peer, 'node' | 'member' | 'key' | 'process' | 'holder'>;
 
-export interface CallOptions<T> extends Pick<Ticket, 'kind' | 'service' | 'partition'> {
+/** What all calls of one service share. */
+export interface CallContext {
+  readonly service: string;
+  readonly clock: Clock;
+  /** By process, the open requests. */
+  readonly openRequests: Map<string, number>;
+  /** By process, the one call that may have several requests open there. */
+  readonly repeaters: Map<string, object>;
+}
+
+export interface CallOptions<T> extends Pick<Ticket, 'kind' | 'partition'> {
   readonly ask: AskHolder<T>;
   readonly timeoutMs: number;
   /** So many nodes must reply, even if their receipts demand fewer. The number depends on whether disks agree on a group. */
   readonly holdersMin: { readonly withGroup: number; readonly withoutGroup: number };
-  readonly clock: Clock;
-  /** By process, the open requests of all calls of the service. */
-  readonly openRequests: Map<string, number>;
-  /** By process, the one call that may have several requests open there. */
-  readonly repeaters: Map<string, object>;
   holders(): readonly Holder[];
-  /** Called once, after the last request. `reached` has the keys of the holders that have replied. */
-  ended(reached: readonly string[], hasMissedOne: boolean): void;
+  /** Called after the last request, if only the holders with the keys in `reached` have replied. */
+  missedOne?(reached: readonly string[]): void;
 }
 
 interface ValueReply<T> extends Reply {
@@ -54,6 +60,7 @@ export const openRequestsMax = 1_000;
 const spareMs = 1_000;
 
 export class QuorumCall<T> {
+  readonly #context: CallContext;
   readonly #options: CallOptions<T>;
   readonly #result = Promise.withResolvers<T[]>();
   readonly #requests = new AbortController();
@@ -67,9 +74,10 @@ export class QuorumCall<T> {
   #replies: readonly ValueReply<T>[] = [];
   #cancelTimer: (() => void) | undefined;
 
-  constructor(options: CallOptions<T>) {
+  constructor(context: CallContext, options: CallOptions<T>) {
+    this.#context = context;
     this.#options = options;
-    this.#startedAt = options.clock.now();
+    this.#startedAt = context.clock.now();
   }
 
   /** Resolves to the values of a quorum. */
@@ -86,11 +94,12 @@ export class QuorumCall<T> {
   };
 
   #attempt(attempt: number): void {
-    const { clock, timeoutMs, holdersMin } = this.#options;
+    const { clock } = this.#context;
+    const { timeoutMs, holdersMin } = this.#options;
     const ageMs = clock.now() - this.#startedAt;
     try {
       const holders = this.#options.holders();
-      const asked = [...new Set(holders.map(({ node }) => node))];
+      const asked = [...new Set(holders.map(({ member }) => nodeOf(member)))];
       if (attempt > 1 && ageMs >= timeoutMs) throw this.#timeoutError(holders, asked.length);
       const waitMs = Math.min(backOffMs(attempt, retries), timeoutMs - ageMs);
       this.#cancelTimer = clock.after(waitMs, () => {
@@ -113,10 +122,10 @@ export class QuorumCall<T> {
 
   /** The holders with too many open requests, as far as a quorum is possible without them. */
   #overloadedAmong(holders: readonly Holder[]): readonly Holder[] {
-    const { openRequests, holdersMin } = this.#options;
+    const { openRequests } = this.#context;
     const openOf = ({ process }: Holder): number => openRequests.get(process) ?? 0;
     if (holders.every((holder) => openOf(holder) < openRequestsMax)) return [];
-    const needed = Math.max(majorityOf(holders), holdersMin.withoutGroup);
+    const needed = Math.max(majorityOf(holders), this.#options.holdersMin.withoutGroup);
     const busiest = holders.toSorted((a, b) => openOf(a) - openOf(b)).slice(needed);
     return busiest.filter((holder) => openOf(holder) >= openRequestsMax);
   }
@@ -133,17 +142,18 @@ export class QuorumCall<T> {
 
   /** The holder may only be overloaded. If all calls repeated their requests, it would never recover. */
   #mayRepeat({ process }: Holder, { open, askedAt }: Contact<T>): boolean {
-    const { clock, repeaters } = this.#options;
+    const { clock, repeaters } = this.#context;
     const hangs = clock.now() - askedAt >= hangMs * 2 ** (open - 1);
     return hangs && (repeaters.get(process) ?? this) === this;
   }
 
   async #ask(to: Holder, contact: Contact<T>, asked: readonly string[]): Promise<void> {
-    const { kind, service, partition, ask, clock } = this.#options;
-    const ticket = { kind, id: randomUUID(), service, partition, to: to.key, asked };
+    const { service, clock, repeaters } = this.#context;
+    const { kind, partition, ask } = this.#options;
+    const ticket = { kind, partition, to: addresseeOf(service, to.key), asked, id: randomUUID() };
     const context = { signal: this.#requests.signal, abort: this.abort };
     const isRepeat = contact.open > 0;
-    if (isRepeat) this.#options.repeaters.set(to.process, this);
+    if (isRepeat) repeaters.set(to.process, this);
     contact.askedAt = clock.now();
     this.#countOpen(to, contact, 1);
     try {
@@ -151,7 +161,8 @@ export class QuorumCall<T> {
       const { quorum, group } = receipt;
       const storedIn = kind === 'write' ? group : undefined;
       const others = this.#replies.filter((reply) => reply !== contact.reply);
-      contact.reply = { node: to.node, asked, quorum, storedIn, hasGroup: Boolean(group), value };
+      const node = nodeOf(to.member);
+      contact.reply = { node, asked, quorum, storedIn, hasGroup: Boolean(group), value };
       contact.error = undefined;
       this.#replies = [...others, contact.reply];
     } catch (error) {
@@ -164,12 +175,12 @@ export class QuorumCall<T> {
   }
 
   #endRepeats(process: string): void {
-    const { repeaters } = this.#options;
+    const { repeaters } = this.#context;
     if (repeaters.get(process) === this) repeaters.delete(process);
   }
 
   #countOpen({ process }: Holder, contact: Contact<T>, change: number): void {
-    const { openRequests } = this.#options;
+    const { openRequests } = this.#context;
     this.#open += change;
     contact.open += change;
     const open = (openRequests.get(process) ?? 0) + change;
@@ -190,11 +201,11 @@ export class QuorumCall<T> {
     this.#state = 'ended';
     this.#cancelTimer?.();
     if (this.#open > 0) this.#requests.abort(reason);
-    for (const process of this.#options.repeaters.keys()) this.#endRepeats(process);
+    for (const process of this.#context.repeaters.keys()) this.#endRepeats(process);
     const reached = [...this.#contacts]
       .filter(([, { reply }]) => reply !== undefined && !this.#isOutdated(reply))
       .map(([key]) => key);
-    this.#options.ended(reached, reached.length < this.#contacts.size);
+    if (reached.length < this.#contacts.size) this.#options.missedOne?.(reached);
   }
 
   #isOutdated(reply: Reply): boolean {
@@ -202,7 +213,7 @@ export class QuorumCall<T> {
   }
 
   #timeoutError(holders: readonly Holder[], nodes: number): Error {
-    const { kind, service, partition, timeoutMs, holdersMin } = this.#options;
+    const { kind, partition, timeoutMs, holdersMin } = this.#options;
     const contacts = holders.flatMap(({ key }) => this.#contacts.get(key) ?? []);
     const reasons = contacts.map(({ node, open, reply, error }) => {
       if (error !== undefined && open === 0) return `${node} has failed (${errorMessage(error)})`;
@@ -212,12 +223,8 @@ export class QuorumCall<T> {
     if (nodes === 0) reasons.unshift('it has no holder');
     else if (nodes < holdersMin.withoutGroup)
       reasons.unshift(`holdersMin is ${holdersMin.withoutGroup}, but it is held by ${nodes}`);
-    const message = `A ${kind} of partition ${partition} of ${service} has found no quorum in ${timeoutMs} ms: ${reasons.join('; ')}.`;
+    const message = `A ${kind} of partition ${partition} of ${this.#context.service} has found no quorum in ${timeoutMs} ms: ${reasons.join('; ')}.`;
     const cause = contacts.find(({ error }) => error !== undefined)?.error;
     return new FolkmootError('ERR_TIMEOUT', message, { timeoutMs }, { cause });
   }
-}
-
-function majorityOf(all: readonly unknown[]): number {
-  return Math.floor(all.length / 2) + 1;
 }

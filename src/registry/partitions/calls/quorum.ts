@@ -3,6 +3,7 @@
 import type { GroupVersion } from './tickets.ts';
 
 export interface Reply {
+  /** As a ticket names it. */
   readonly node: string;
   /** The nodes that the ticket has listed. The holder's `quorum` speaks only of those. */
   readonly asked: readonly string[];

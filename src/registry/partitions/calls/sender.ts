@@ -10,7 +10,7 @@ import type { Clock } from '../../clock.ts';
 import type { AskHolder, QuorumOptions } from '../api.ts';
 import { copiesMax } from '../claims/claim.ts';
 import { QuorumCall } from './quorum-call.ts';
-import type { CallOptions, Holder } from './quorum-call.ts';
+import type { CallContext, CallOptions, Holder } from './quorum-call.ts';
 
 export interface SenderOptions {
   readonly service: string;
@@ -20,8 +20,6 @@ export interface SenderOptions {
   holdersOf(partition: number): readonly Holder[];
 }
 
-type Plan<T> = Omit<CallOptions<T>, 'service' | 'clock' | 'openRequests' | 'repeaters'>;
-
 export const quorumCallsMax = 16_384;
 const timeoutMsDefault = 30_000;
 /** The writes that are missed within this time share one catch-up. */
@@ -29,15 +27,15 @@ const catchUpMs = 100;
 
 export class Sender {
   readonly #options: SenderOptions;
+  readonly #context: CallContext;
   /** The calls that have no result yet. */
   readonly #calls = new Set<Pick<QuorumCall<unknown>, 'abort'>>();
-  readonly #openRequests = new Map<string, number>();
-  readonly #repeaters = new Map<string, object>();
   /** By partition and reached holders, the catch-ups that wait or run, each with the latest write that it has yet to cover. */
   readonly #catchUps = new Map<string, { missed: AskHolder<unknown> | undefined }>();
 
   constructor(options: SenderOptions) {
     this.#options = options;
+    this.#context = { ...options, openRequests: new Map(), repeaters: new Map() };
   }
 
   send<T>(
@@ -55,17 +53,16 @@ export class Sender {
     // Two holders keep a record off a single disk. And without a group, a holder that is cut off takes itself for the only one.
     const two = Math.min(2, this.#options.copies());
     const withGroup = holdersMin ?? (kind === 'write' ? two : 1);
-    const plan: Plan<T> = {
+    const plan: CallOptions<T> = {
       kind,
       partition,
       ask,
       timeoutMs,
       holdersMin: { withGroup, withoutGroup: holdersMin ?? two },
       holders: () => this.#options.holdersOf(partition),
-      ended: (reached, hasMissedOne) => {
+      missedOne: (reached) => {
         // A write that has failed counts too, or the copies would differ for ever.
-        const hasSplitCopies = kind === 'write' && hasMissedOne && reached.length > 0;
-        if (hasSplitCopies) void this.#catchUp(partition, reached, ask); // Never rejects.
+        if (kind === 'write' && reached.length > 0) void this.#catchUp(partition, reached, ask); // Never rejects.
       },
     };
     return this.#run(plan, options.signal);
@@ -75,15 +72,8 @@ export class Sender {
     for (const call of this.#calls) call.abort(reason);
   }
 
-  async #run<T>(plan: Plan<T>, signal?: AbortSignal): Promise<T[]> {
-    const { service, clock } = this.#options;
-    const call = new QuorumCall({
-      ...plan,
-      service,
-      clock,
-      openRequests: this.#openRequests,
-      repeaters: this.#repeaters,
-    });
+  async #run<T>(plan: CallOptions<T>, signal?: AbortSignal): Promise<T[]> {
+    const call = new QuorumCall(this.#context, plan);
     const onAbort = (): void => call.abort(signal?.reason);
     this.#calls.add(call);
     signal?.addEventListener('abort', onAbort);
@@ -104,7 +94,7 @@ export class Sender {
     if (isRunning) return;
     while (catchUp.missed !== undefined) {
       await new Promise<void>((resolve) => this.#options.clock.after(catchUpMs, resolve));
-      const plan: Plan<unknown> = {
+      const plan: CallOptions<unknown> = {
         kind: 'catch-up',
         partition,
         ask: catchUp.missed,
@@ -112,7 +102,6 @@ export class Sender {
         holdersMin: { withGroup: 1, withoutGroup: 1 },
         holders: () =>
           this.#options.holdersOf(partition).filter(({ key }) => reached.includes(key)),
-        ended: () => undefined,
       };
       catchUp.missed = undefined;
       // If they cannot be reached, they will leave the list of holders or return to it. Both make them sync.

@@ -1,23 +1,23 @@
 /** The formats of a ticket and its receipt. Both fit into a header or a URL. */
 
+import { FolkmootError } from '../../../model/error.ts';
+import { nameKey } from '../../../model/services/service.ts';
 import { optionError } from '../../../options/option-error.ts';
-import { isObject, isStrings } from '../../../utils/is-object.ts';
+import { isObject } from '../../../utils/is-object.ts';
 import type { ServiceInstance } from '../../api.ts';
 import type { AskContext, AskHolder } from '../api.ts';
-
-/** A `catch-up` repeats a write, and asks for a `sync`. A `sync` ticket brings data. `acquire` sends `read` tickets. */
-const kinds = ['write', 'read', 'catch-up', 'sync'] as const;
+import { shortHashOf } from '../claims/peers.ts';
 
 export interface Ticket {
-  readonly kind: (typeof kinds)[number];
+  /** A `catch-up` repeats a write, and asks for a `sync`. A `sync` ticket brings data. `acquire` sends `read` tickets. */
+  readonly kind: 'write' | 'read' | 'catch-up' | 'sync';
+  readonly partition: number;
+  /** The `addresseeOf` the instance that may answer. If another one has got its address, one copy must not count twice. */
+  readonly to: string;
+  /** The nodes of all holders that the sender knows, as groups name them. */
+  readonly asked: readonly string[];
   /** Random, and new for each request, so that no other request's receipt counts. */
   readonly id: string;
-  readonly service: string;
-  readonly partition: number;
-  /** The key of the instance that may answer. If another one has got its address, one copy must not count twice. */
-  readonly to: string;
-  /** The nodes of all holders that the sender knows. */
-  readonly asked: readonly string[];
 }
 
 export interface Receipt {
@@ -25,6 +25,8 @@ export interface Receipt {
   readonly id: string;
   /** How many of the asked nodes must answer, for this answer to count. */
   readonly quorum: number;
+  /** Whether the holder has read a value. JSON leaves out `undefined`, so a missing one alone proves nothing. */
+  readonly hasValue?: boolean | undefined;
   /** Which group of disks has answered. Missing if any copy serves. */
   readonly group?: GroupVersion | undefined;
 }
@@ -37,21 +39,31 @@ export interface GroupVersion {
 
 /** A ticket comes from the network, so a longer one is refused unread. */
 export const ticketLengthMax = 65_536;
-const receiptPattern = /^([\w-]+)\.(\d+)(?:\.(\w+)\.(\d+)\.(-?\d+))?$/;
+/** The id comes last, so that the receipt for a ticket that has lost its end does not count. */
+const ticketPattern = /^(write|read|catch-up|sync)_(\d+)_([\da-z]+)_(\w+)_([\da-z-]+)$/;
+const receiptPattern = /^([\w-]+)\.(\d+)(v?)(?:\.(\w+)\.(\d+)\.(-?\d+))?$/;
 
-export function encodeTicket(ticket: Ticket): string {
-  return Buffer.from(JSON.stringify(ticket)).toString('base64url');
+export function addresseeOf(service: string, key: string): string {
+  return shortHashOf(nameKey(service) + key);
 }
 
-export function encodeReceipt({ id, quorum, group }: Receipt): string {
-  if (group === undefined) return `${id}.${quorum}`;
-  return `${id}.${quorum}.${group.cluster}.${group.era}.${group.epoch}`;
+export function encodeTicket({ kind, partition, to, asked, id }: Ticket): string {
+  return `${kind}_${partition}_${to}_${asked.join('_')}_${id}`;
+}
+
+export function encodeReceipt({ id, quorum, hasValue, group }: Receipt): string {
+  const start = `${id}.${quorum}${hasValue ? 'v' : ''}`;
+  return group === undefined ? start : `${start}.${group.cluster}.${group.era}.${group.epoch}`;
 }
 
 export function parseTicket(text: unknown): Ticket {
-  const ticket = decode(text);
-  if (isTicket(ticket)) return ticket;
-  throw optionError('ticket', text, 'Give the string that ask has got, unchanged.');
+  const isShort = typeof text === 'string' && text.length <= ticketLengthMax;
+  const match = isShort ? ticketPattern.exec(text) : null;
+  if (match === null)
+    throw optionError('ticket', text, 'Give the string that ask has got, unchanged.');
+  const [, named, partition, to = '', asked = '', id = ''] = match;
+  const kind = named as Ticket['kind']; // The pattern admits no other.
+  return { kind, partition: Number(partition), to, asked: asked.split('_'), id };
 }
 
 /** Calls the program's transport. Rejects unless the holder has run `answer` for this very ticket. */
@@ -63,33 +75,22 @@ export async function askWith<T>(
 ): Promise<{ readonly receipt: Receipt; readonly value: T }> {
   const answer = await ask(holder, { ticket: encodeTicket(ticket), signal, abort });
   const receipt = isObject(answer) ? parseReceipt(answer.receipt) : undefined;
-  if (receipt?.id === ticket.id) return { receipt, value: answer.value };
-  const remedy = "Return the receipt that the holder's answer has given for this ticket.";
-  throw optionError('the result of ask', answer, remedy);
+  if (receipt?.id !== ticket.id)
+    throw askError("no receipt for its ticket. Return the receipt of the holder's answer.");
+  // The caller would take the holder for one without records.
+  if (receipt.hasValue && answer.value === undefined)
+    throw askError("a receipt without its value. Return both parts of the holder's answer.");
+  return { receipt, value: answer.value };
 }
 
-function decode(text: unknown): unknown {
-  if (typeof text !== 'string' || text.length > ticketLengthMax) return undefined;
-  try {
-    return JSON.parse(Buffer.from(text, 'base64url').toString());
-  } catch {
-    return undefined;
-  }
-}
-
-function isTicket(fields: unknown): fields is Ticket {
-  if (!isObject(fields)) return false;
-  const { kind, id, service, partition, to, asked } = fields;
-  // The receipt repeats the id, and may go into a header.
-  const hasId = typeof id === 'string' && /^[\w-]+$/.test(id);
-  const hasAddress = isStrings([service, to]) && Number.isSafeInteger(partition);
-  return hasId && hasAddress && kinds.some((known) => known === kind) && isStrings(asked);
+function askError(text: string): Error {
+  return new FolkmootError('ERR_OPTION', `ask has returned ${text}`, { option: 'ask' });
 }
 
 function parseReceipt(text: unknown): Receipt | undefined {
   const match = typeof text === 'string' ? receiptPattern.exec(text) : null;
   if (match === null) return undefined;
-  const [, id = '', quorum, cluster, era, epoch] = match;
-  if (cluster === undefined) return { id, quorum: Number(quorum) };
-  return { id, quorum: Number(quorum), group: { cluster, era: Number(era), epoch: Number(epoch) } };
+  const [, id = '', quorum, valueMark, cluster, era, epoch] = match;
+  const group = cluster ? { cluster, era: Number(era), epoch: Number(epoch) } : undefined;
+  return { id, quorum: Number(quorum), hasValue: valueMark === 'v', group };
 }

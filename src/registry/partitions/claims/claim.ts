@@ -92,6 +92,8 @@ export interface Claim extends Layout, DiskClaim {
   readonly author: readonly string[];
 }
 
+/** Most lists of most claims are empty, and each server decodes each claim. */
+const noPartitions: ReadonlySet<number> = new Set();
 const claimPattern = /^([1-9]\d{0,8})\.([1-9]\d{0,8})\.([bg][\w-]*)\.([bg][\w-]*)(?:\.|$)/;
 
 export function encodeClaim(claim: Claim): string {
@@ -158,17 +160,19 @@ export function decodeClaim(text: string): Claim | undefined {
   const [count, copies] = [Number(countText), Number(copiesText)];
   if (count > countMax || copies > copiesMax) return undefined;
   const further = text.slice(start.length).split('.');
+  const byName = Object.groupBy(further, (one) => one.charAt(0));
   const field = (name: string, pattern: RegExp): string =>
-    further.find((one) => one.startsWith(name) && pattern.test(one.slice(1)))?.slice(1) ?? '';
+    byName[name]?.find((one) => pattern.test(one.slice(1)))?.slice(1) ?? '';
   const setOf = (set: string): Set<number> =>
     new Set(set === 'all' ? Array(count).keys() : decodeSet(set, count));
-  const list = (name: string): Set<number> => setOf(field(name, /^(?:all|[bg][\w-]*)$/));
+  const list = (name: string): ReadonlySet<number> =>
+    byName[name] ? setOf(field(name, /^(?:all|[bg][\w-]*)$/)) : noPartitions;
   const held = setOf(heldText);
   const age = field('a', /^\w+$/);
   const id = (name: string): string | undefined => field(name, /^[\da-z]{1,32}$/) || undefined;
   const named = (name: string): Map<string, Set<number>> => {
     const sets = new Map<string, Set<number>>();
-    for (const one of further.filter((part) => part.startsWith(name)).slice(0, nodesMax)) {
+    for (const one of byName[name]?.slice(0, nodesMax) ?? []) {
       const [, set, key] = /^.(all|[bg][\w-]*)~([\w-]+)$/.exec(one) ?? [];
       if (set && key) sets.set(Buffer.from(key, 'base64url').toString(), setOf(set));
     }

@@ -1,5 +1,6 @@
 /** Replication without groups, for data that does not return after a crash, or may be lost. Any copy serves. */
 
+import { majorityOf } from '../agreement/agreement.ts';
 import type { Plan } from '../agreement/group-health.ts';
 import type { Claim, DiskClaim } from '../claims/claim.ts';
 import { dataOf, nodesOf } from '../claims/peers.ts';
@@ -66,6 +67,10 @@ export class AnyCopy implements Replication {
     return copy !== undefined && this.#otherHolders(partition).length === 0;
   }
 
+  quorumOf(partition: number): number {
+    return majorityOf(this.#options.view.holders.holdersOf(partition));
+  }
+
   copy(_: number, { acquire }: CopyJob): Promise<boolean> {
     return acquire().then(() => true);
   }
@@ -85,7 +90,6 @@ export class AnyCopy implements Replication {
   readonly isBlocked = () => false;
   readonly keepsMajority = () => true;
   readonly receiversForVote = () => undefined;
-  readonly quorumOf = () => undefined;
   readonly versionOf = () => undefined;
   readonly awaitedFor = () => new Map<string, Set<number>>();
   readonly pageOf = () => [];

@@ -4,8 +4,8 @@ import { FolkmootError } from '../../../model/error.ts';
 import { diskOf, hasDisk, majorityOf, quorumOf } from '../agreement/agreement.ts';
 import type { Member } from '../agreement/agreement.ts';
 import { DiskGroups } from '../agreement/disk-groups.ts';
-import { clusterToJoin, foundingOf, givenUpRowOf, isWaiting } from '../agreement/founding.ts';
-import type { Founding } from '../agreement/founding.ts';
+import { clusterToJoin, bootstrapOf, givenUpRowOf, isWaiting } from '../agreement/bootstrap.ts';
+import type { Bootstrap } from '../agreement/bootstrap.ts';
 import type { Plan, Wait } from '../agreement/group-health.ts';
 import { wholeIn } from '../agreement/row-store.ts';
 import type { GroupVersion } from '../calls/tickets.ts';
@@ -17,7 +17,7 @@ import { NoteUpgrade } from './note-upgrade.ts';
 import { NoteWriter } from './note-writer.ts';
 import type { LocalPartition, Self } from './own-context.ts';
 import type { Replication, ReplicationOptions } from './replication.ts';
-import { foundingText } from './waiting.ts';
+import { bootstrapText } from './waiting.ts';
 
 export class GroupReplication implements Replication {
   readonly writer: NoteWriter;
@@ -35,7 +35,7 @@ export class GroupReplication implements Replication {
   /** This disk and its node, as of the latest review. */
   #member: Member = '@';
   #isUsed: boolean;
-  #signed: Founding | undefined;
+  #signed: Bootstrap | undefined;
 
   constructor(options: ReplicationOptions) {
     const { service, startEmpty, note, stored = [], log } = options;
@@ -44,7 +44,7 @@ export class GroupReplication implements Replication {
     this.#isUsed = startEmpty === 'never' || !this.isNewcomer;
     this.#upgrade = new NoteUpgrade(note?.former, stored);
     this.#nodes = new Map(note?.nodes);
-    this.#disk = note?.disk ?? options.drawId();
+    this.#disk = note?.disk ?? options.randomId();
     this.#cluster = note?.cluster;
     this.writer = new NoteWriter({
       ...options,
@@ -63,7 +63,7 @@ export class GroupReplication implements Replication {
     );
   }
 
-  /** The ids of a cluster and a founding bind this disk, so they are published only when the note has its own id. */
+  /** The ids of a cluster and a bootstrap bind this disk, so they are published only when the note has its own id. */
   get claim(): DiskClaim {
     const disk = this.#disk;
     const rows = this.#groups.store.all;
@@ -108,7 +108,7 @@ export class GroupReplication implements Replication {
     const other = isShown ? clusterToJoin(this.#cluster, peers, count) : undefined;
     // A holder first sends its records to the other cluster. Until then, its quorums keep reads from missing them.
     if (other && (this.#cluster === undefined || this.#options.hasSynced())) this.#join(other);
-    if (this.#cluster === undefined && view.holders.peers.has(key)) this.#found(peers);
+    if (this.#cluster === undefined && view.holders.peers.has(key)) this.#bootstrap(peers);
     this.#member = `${this.#disk}@${shortHashOf(node)}`;
     if (!this.#isMember) return;
     const own = peers.filter(({ claim }) => claim.cluster === this.#cluster);
@@ -145,7 +145,7 @@ export class GroupReplication implements Replication {
   }
 
   quorumOf(partition: number, asked: readonly string[]): number {
-    return quorumOf(this.#member, this.#groups.store.rowOf(partition), asked.map(shortHashOf));
+    return quorumOf(this.#member, this.#groups.store.rowOf(partition), asked);
   }
 
   versionOf(partition: number): GroupVersion | undefined {
@@ -194,7 +194,7 @@ export class GroupReplication implements Replication {
         `This disk cannot save its note (${this.writer.failure}). Give up on another server.`,
       );
     if (isForAll || this.#cluster !== undefined) return;
-    const reason = foundingText([...view.holders.peers.values()], view.assignment.copies);
+    const reason = bootstrapText([...view.holders.peers.values()], view.assignment.copies);
     if (reason)
       throw refusal(`All partitions of ${service} wait together: ${reason}, or give them all up.`);
   }
@@ -223,13 +223,13 @@ export class GroupReplication implements Replication {
     return true;
   }
 
-  #found(peers: readonly Peer[]): void {
+  #bootstrap(peers: readonly Peer[]): void {
     const { view, count } = this.#options;
     if (!this.#isUsed && peers.some(({ claim }) => dataOf(claim).length > 0)) {
       this.#isUsed = true;
       this.writer.change();
     }
-    this.#signed = foundingOf(view, { count, isUsed: this.#isUsed, upgrade: this.#upgrade });
+    this.#signed = bootstrapOf(view, { count, isUsed: this.#isUsed, upgrade: this.#upgrade });
     const { id, signers } = this.#signed ?? {};
     if (id !== undefined && signers?.every(({ claim }) => claim.signed === id)) this.#join(id);
   }
@@ -242,12 +242,12 @@ export class GroupReplication implements Replication {
         'this disk has belonged to another cluster: it sends its records to the holders of this one',
       );
       // A disk that forgets its rows must never vote again under the same id.
-      this.#disk = this.#options.drawId();
+      this.#disk = this.#options.randomId();
       this.#signed = undefined;
     }
     this.#enter(cluster);
     if (cluster !== this.#signed?.id) return;
-    this.#groups.found(this.#signed.rows);
+    this.#groups.bootstrap(this.#signed.rows);
     this.isNewcomer = false;
   }
 

@@ -17,8 +17,8 @@ import type { LocalPartition, OwnContext, Self } from './own-context.ts';
 import { keepsGroups } from './own-options.ts';
 import type { Peer } from '../claims/peers.ts';
 import { isHolding, Policy } from './policy.ts';
-import { isOutvoted, mixIn } from './replication.ts';
-import type { Replication } from './replication.ts';
+import { mixIn } from './replication.ts';
+import type { Mix, Replication } from './replication.ts';
 
 /**
  * How long all owners must have held a partition before its hand-over begins. In this time, clients learn of the owners,
@@ -39,8 +39,8 @@ const table = compile(partitionMachine);
 export class LocalPartitions {
   readonly replication: Replication;
   readonly answers: Answers;
-  /** Whether most running servers have the other design, so that this one can serve nothing with them. */
-  isStray = false;
+  /** An instance without seeds meets the others only after `own`, and so escapes its refusal. */
+  mix: Mix | undefined;
   readonly #options: OwnContext;
   readonly #jobs: JobQueue;
   /** The partitions that are not `absent`. Only `#send` changes them. */
@@ -51,7 +51,6 @@ export class LocalPartitions {
   #policy: Policy | undefined;
   /** Whether copies on the disk have yet to begin their `acquire`, as after a restart. */
   #isOpening = false;
-  #isMixed = false;
 
   constructor(options: OwnContext) {
     this.#options = options;
@@ -105,16 +104,6 @@ export class LocalPartitions {
       .some((partition) => this.#policy?.isBeingRepaired(partition));
   }
 
-  /** The partitions that this instance should acquire, but has no source for, and may not start empty. */
-  get withoutSource(): readonly number[] {
-    return this.where((local) => this.#policy?.lacksSource(local));
-  }
-
-  /** Those of `withoutSource` whose wait does not end by itself. */
-  get withoutData(): readonly number[] {
-    return this.withoutSource.filter((partition) => this.replication.waitOf(partition) === 'data');
-  }
-
   /** The partitions that a drain waits for. */
   get toHandOver(): readonly number[] {
     return this.where((local) =>
@@ -124,11 +113,6 @@ export class LocalPartitions {
 
   stateOf(partition: number): PartitionState {
     return this.#locals.get(partition)?.state ?? 'absent';
-  }
-
-  /** `undefined` if any copy serves. */
-  quorumOf(partition: number, asked: readonly string[]): number | undefined {
-    return this.replication.quorumOf(partition, asked);
   }
 
   /** Lets those of the partitions go on that wait, and returns them. */
@@ -199,10 +183,10 @@ export class LocalPartitions {
 
   #reportMix(): void {
     const { service, view, log } = this.#options;
-    const err = mixIn(service, view, keepsGroups(this.#options));
-    this.isStray = err !== undefined && isOutvoted(view, keepsGroups(this.#options));
-    if (err && !this.#isMixed) log.error({ service, err }, 'instances disagree about startEmpty');
-    this.#isMixed = err !== undefined;
+    const mix = mixIn(service, view, keepsGroups(this.#options));
+    if (mix && !this.mix)
+      log.error({ service, err: mix.error }, 'instances disagree about startEmpty');
+    this.mix = mix;
   }
 
   #review(partition: number): void {

@@ -8,7 +8,10 @@ import type { LocalPartition } from './own-context.ts';
 import type { Policy } from './policy.ts';
 import type { Replication } from './replication.ts';
 
-export type OwnClaim = Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'>;
+export interface OwnClaim extends Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'> {
+  /** The `wanted` partitions that have no source, and may not start empty. This is not published. */
+  readonly withoutSource: readonly number[];
+}
 
 export interface ClaimFacts {
   readonly count: number;
@@ -45,13 +48,15 @@ export function ownClaimOf({
   const refused = replication.cannotJoin
     ? [...Array(count).keys()].filter((at) => policy?.isPlacedHere(at))
     : [];
+  const wanted = setOf(isWanted);
   const problem = locals.values().map(problemOf).find(Boolean);
   const claim = {
     held: setOf(({ state }) => state === 'held'),
     surplus: setOf((local) => local.state !== 'held' && isHolding(local)),
     stored: setOf(isStored),
     unsynced: setOf(isUnsynced),
-    wanted: setOf(isWanted),
+    wanted,
+    withoutSource: policy ? [...wanted.intersection(waiting)] : [],
     blocked: setOf(({ partition, copy }) => copy && waiting.has(partition)),
     awaited: replication.awaitedFor([...waiting]),
     declined: new Set([...setOf(({ declined }) => declined), ...refused]),

@@ -9,7 +9,7 @@ export interface OwnContext extends ServiceContext, OwnSettings {
   readonly view: PartitionView;
   readonly calls: PartitionCalls;
   /** A new id for a disk. */
-  drawId(): string;
+  randomId(): string;
   emit(transition: PartitionTransition): void;
   /** Asks for a review, which also saves the note and publishes the claim. */
   wake(): void;

@@ -17,7 +17,7 @@ import { unlessOutage } from '../../outage.ts';
 import { LocalRegistration } from '../../own-services/local-registration.ts';
 import type { Assignee } from '../placement/assignment.ts';
 import { encodeClaim } from '../claims/claim.ts';
-import type { Claim } from '../claims/claim.ts';
+import type { OwnClaim } from './own-claim.ts';
 import type { OwnContext, Self } from './own-context.ts';
 import { Policy } from './policy.ts';
 import { LocalPartitions, settleMs } from './local-partitions.ts';
@@ -32,8 +32,6 @@ interface Published {
   failures: number;
 }
 
-type Progress = Pick<Claim, 'held' | 'surplus' | 'unsynced' | 'failing'>;
-
 /** Changes within this time are handled together, so that a burst causes one placement and one write. */
 const batchMs = 20;
 /**
@@ -44,7 +42,7 @@ const reviewedPerMs = 16;
 const retries = { firstMs: 500, maxMs: 30_000 };
 
 export class Ownership implements RunningServer {
-  readonly reconciler: LocalPartitions;
+  readonly local: LocalPartitions;
   /** The registry that the view reads, and then any other registry that gets the same registrations. */
   readonly #registries: readonly Registry[];
   readonly #options: OwnContext;
@@ -77,7 +75,7 @@ export class Ownership implements RunningServer {
     this.#registries = registries;
     this.#options = { ...options, wake: schedule };
     this.#warning = new WaitWarning(this.#options);
-    this.reconciler = new LocalPartitions(this.#options);
+    this.local = new LocalPartitions(this.#options);
     this.#subscription.add(view.changed$.subscribe(schedule));
     for (const registry of registries.slice(1)) {
       this.#subscription.add(registry.watch(service, { healthy: false }).subscribe(schedule));
@@ -121,12 +119,12 @@ export class Ownership implements RunningServer {
     );
     await Promise.allSettled(drains);
     if (this.#self === undefined) return;
-    const partitions = this.reconciler.toHandOver;
+    const partitions = this.local.toHandOver;
     if (partitions.length > 0) {
       log.warn({ service, partitions }, 'stopping without having handed all partitions over');
     }
-    const policy = new Policy(this.#options, this.reconciler.replication, this.#self);
-    const abandoned = this.reconciler.where((one) => policy.wouldAbandon(one));
+    const policy = new Policy(this.#options, this.local.replication, this.#self);
+    const abandoned = this.local.where((one) => policy.wouldAbandon(one));
     if (abandoned.length === 0) return;
     const hasLastCopy = abandoned.some((one) => !policy.hasRemainingHolder(one));
     const what = `${abandoned.length} partitions of ${service}`;
@@ -148,7 +146,7 @@ export class Ownership implements RunningServer {
     this.#cancelSettling?.();
     this.#cancelPlanExpiry?.();
     this.#warning.update([], new Set());
-    this.reconciler.review(undefined);
+    this.local.review(undefined);
     this.#handedOver.next();
     this.#upToDate.next();
     for (const registration of this.#published.keys()) {
@@ -160,7 +158,8 @@ export class Ownership implements RunningServer {
 
   /** An instance that is not usable acquires nothing. It does not count as starting, because its checks may wait for that. */
   get status(): ServingStatus {
-    if (this.#hasFirstPartitions && !this.#isStranded && !this.reconciler.isStray) return 'ready';
+    const canServe = !this.#isStranded && !this.local.mix?.isOutvoted;
+    if (this.#hasFirstPartitions && canServe) return 'ready';
     const instance = this.#registrations()[0]?.instance;
     return instance?.mode === 'serving' && instance.status !== 'critical' ? 'starting' : 'ready';
   }
@@ -181,9 +180,9 @@ export class Ownership implements RunningServer {
     const registrations = this.#registrations();
     const self = this.#selfIn(registrations[0]);
     this.#self = self ?? this.#self;
-    this.reconciler.review(self);
+    this.local.review(self);
     if (this.#subscription.closed) return;
-    const claim = { count, copies, restartMs: this.#restartMs, ...this.reconciler.claim };
+    const claim = { count, copies, restartMs: this.#restartMs, ...this.local.claim };
     this.#trackWaits(claim);
     this.#warnOfSharedMachines();
     this.#trackFirstPartitions(claim);
@@ -205,19 +204,18 @@ export class Ownership implements RunningServer {
   }
 
   #hasDrained({ key, isRestarting }: Self): boolean {
-    const { reconciler } = this;
     // The owners that take over are known only when the view has learnt that a planned restart is called off.
     const listedMs = this.#options.view.holders.peers.get(key)?.claim.restartMs ?? 0;
     if (!isRestarting && listedMs > 0) return false;
-    return reconciler.toHandOver.length === 0 && !reconciler.replication.writer.isBusy;
+    return this.local.toHandOver.length === 0 && !this.local.replication.writer.isBusy;
   }
 
   /** A deploy goes on when a server is ready. So an unused disk is ready only when it can replace another one. */
-  #trackFirstPartitions(claim: Progress): void {
+  #trackFirstPartitions(claim: OwnClaim): void {
     if (this.#hasFirstPartitions) return;
     const hasBeenPlaced = this.#self?.hasBeenPlaced === true;
-    const hasAcquired = hasBeenPlaced && !this.#isStranded && !this.reconciler.isAcquiring;
-    if (!this.reconciler.replication.isNewcomer) {
+    const hasAcquired = hasBeenPlaced && !this.#isStranded && !this.local.isAcquiring;
+    if (!this.local.replication.isNewcomer) {
       this.#hasFirstPartitions = hasAcquired;
     } else if (hasAcquired && this.#canReplaceAnother(claim)) {
       const settled = (): void => void (this.#hasFirstPartitions = true);
@@ -228,10 +226,10 @@ export class Ownership implements RunningServer {
     }
   }
 
-  #canReplaceAnother(claim: Progress): boolean {
+  #canReplaceAnother(claim: OwnClaim): boolean {
     const { view } = this.#options;
     const holdsNothing = claim.held.size + claim.surplus.size === 0;
-    if (holdsNothing && this.reconciler.withoutSource.length > 0) return false;
+    if (holdsNothing && claim.withoutSource.length > 0) return false;
     // The other holders count on a replaced disk until they have learnt that the new one is synced.
     if (claim.unsynced.size > 0 && claim.failing.size === 0) return false;
     if (view.isFrozen) return true;
@@ -239,18 +237,20 @@ export class Ownership implements RunningServer {
     const mayBeDead = ({ peer, restartMs }: Assignee): boolean =>
       restartMs === 0 && !(view.holders.peers.has(peer.key) && isAlive(peer));
     const assignees = [...view.assignment.assignees.values()];
-    return !assignees.some(mayBeDead) && !this.reconciler.isRepairPending;
+    return !assignees.some(mayBeDead) && !this.local.isRepairPending;
   }
 
   /** A server beside one that serves stays ready, or a partition that is lost would jam every rolling deploy. */
-  #trackWaits(claim: Pick<Claim, 'held' | 'surplus' | 'wanted'>): void {
+  #trackWaits(claim: OwnClaim): void {
     const { startEmpty, view } = this.#options;
     const mayWait = startEmpty !== 'always' && this.#registrations()[0]?.instance !== undefined;
-    const waiting = mayWait ? this.reconciler.withoutSource : [];
+    const waiting = mayWait ? claim.withoutSource : [];
     const claims = [claim, ...Array.from(view.holders.peers.values(), (peer) => peer.claim)];
     this.#isStranded =
       waiting.length > 0 && claims.every(({ held, surplus }) => held.size + surplus.size === 0);
-    this.#warning.update(waiting.length > 0 ? this.reconciler.withoutData : [], claim.wanted);
+    // The other waits end by themselves.
+    const withoutData = waiting.filter((one) => this.local.replication.waitOf(one) === 'data');
+    this.#warning.update(withoutData, claim.wanted);
   }
 
   #warnOfSharedMachines(): void {
@@ -275,8 +275,8 @@ export class Ownership implements RunningServer {
     const isRestarting = isDraining && this.#restartMs > 0;
     const self = { key, node, isDraining, isRestarting, hasBeenPlaced };
     if (!isRestarting) return self;
-    const policy = new Policy(this.#options, this.reconciler.replication, self);
-    const partitions = this.reconciler.where((one) => policy.forbidsRestart(one));
+    const policy = new Policy(this.#options, this.local.replication, self);
+    const partitions = this.local.where((one) => policy.forbidsRestart(one));
     if (partitions.length === 0) return self;
     log.warn(
       { service, partitions },

@@ -65,8 +65,8 @@ export interface Replication {
   keepsMajority(partition: number, stays: (peer: Peer) => boolean): boolean;
   /** Those of the `usable` holders that a `sync` must reach for a vote; `undefined` if no vote waits for one. */
   receiversForVote(partition: number, usable: readonly Peer[]): readonly Peer[] | undefined;
-  /** `undefined` if any copy serves. */
-  quorumOf(partition: number, asked: readonly string[]): number | undefined;
+  /** `asked` has the `shortHashOf` each node. */
+  quorumOf(partition: number, asked: readonly string[]): number;
   /** `undefined` if any copy serves. */
   versionOf(partition: number): GroupVersion | undefined;
   /** For each node that is away, those of the partitions that wait for its disk. */
@@ -89,44 +89,25 @@ export interface Replication {
 
 export const mixRemedy = 'stop all servers, and start them all with the same startEmpty and stored';
 
-/** Refuses an instance that would join servers of the other design. A stray one does not keep the rest from restarting. */
-export function refuseMix(service: string, view: PartitionView, keepsGroups: boolean): void {
-  const { same, others } = byDesign(view, keepsGroups);
-  // The view does not list the new instance yet.
-  if (others.length >= same.length + 1) throw mixError(service, others);
+/** Running servers have the other design. Those that start together, or on two sides of a network partition, cannot refuse each other. */
+export interface Mix {
+  readonly error: FolkmootError;
+  /** Whether they are more than those of this design. So a stray one does not keep the rest from restarting. */
+  readonly isOutvoted: boolean;
 }
 
-/** For an instance that the view lists. One without seeds meets the others only after `own`, and so escapes the refusal. */
-export function isOutvoted(view: PartitionView, keepsGroups: boolean): boolean {
-  const { same, others } = byDesign(view, keepsGroups);
-  return others.length > same.length;
-}
-
-/** Servers that start at the same moment, or on two sides of a network partition, cannot refuse each other. */
-export function mixIn(
-  service: string,
-  view: PartitionView,
-  keepsGroups: boolean,
-): FolkmootError | undefined {
-  const { others } = byDesign(view, keepsGroups);
-  return others.length > 0 ? mixError(service, others) : undefined;
-}
-
-function byDesign(view: PartitionView, keepsGroups: boolean): Record<'same' | 'others', Peer[]> {
-  const running = view.holders.peers
-    .values()
-    .filter((peer) => isAlive(peer) && !peer.claim.hasEarlierRules);
-  const { same = [], others = [] } = Object.groupBy(running, ({ claim }) =>
-    (claim.disk !== undefined) === keepsGroups ? 'same' : 'others',
+export function mixIn(service: string, view: PartitionView, keepsGroups: boolean): Mix | undefined {
+  const running = [...view.holders.peers.values()].filter(
+    (peer) => isAlive(peer) && !peer.claim.hasEarlierRules,
   );
-  return { same, others };
-}
-
-function mixError(service: string, others: readonly Peer[]): FolkmootError {
+  const others = running.filter(({ claim }) => (claim.disk !== undefined) !== keepsGroups);
+  if (others.length === 0) return undefined;
   const nodes = nodesOf(others).sort();
-  const how = others.some(({ claim }) => claim.disk)
-    ? "on disks without startEmpty: 'always'"
-    : "in memory or with startEmpty: 'always'";
+  const how = keepsGroups
+    ? "in memory or with startEmpty: 'always'"
+    : "on disks without startEmpty: 'always'";
   const message = `${service} keeps its partitions ${how} on ${nodes.join(', ')}, and this server does not. A rolling deploy cannot change that: ${mixRemedy}.`;
-  return new FolkmootError('ERR_STATE', message, { state: 'mixed', nodes });
+  const error = new FolkmootError('ERR_STATE', message, { state: 'mixed', nodes });
+  const same = running.length - others.length;
+  return { error, isOutvoted: others.length > same };
 }

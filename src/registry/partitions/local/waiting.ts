@@ -13,7 +13,7 @@ const warnAfterMs = 15_000;
 const mixText = `the servers differ: ${mixRemedy}`;
 
 /** Why these instances found no cluster, and what helps. Empty if that is not known, or they all could share one that exists. */
-export function foundingText(peers: readonly Peer[], copies: number): string {
+export function bootstrapText(peers: readonly Peer[], copies: number): string {
   const claims = peers.map(({ claim }) => claim);
   const designs = new Set(peers.filter(isAlive).map(({ claim }) => claim.disk !== undefined));
   if (designs.size > 1) return mixText;
@@ -31,11 +31,11 @@ export function foundingText(peers: readonly Peer[], copies: number): string {
 }
 
 /** `awaited` are the nodes for which a partition is known to wait. */
-export function waitText(service: string, awaited: readonly string[], founding: string): string {
+export function waitText(service: string, awaited: readonly string[], bootstrap: string): string {
   const command = `folkmoot partitions -give-up=${service}`;
-  if (founding === mixText) return mixText;
-  if (founding !== '' && awaited.length === 0)
-    return `${founding}, or run ${command} to begin without them`;
+  if (bootstrap === mixText) return mixText;
+  if (bootstrap !== '' && awaited.length === 0)
+    return `${bootstrap}, or run ${command} to begin without them`;
   const disks =
     awaited.length > 0 ? `the disk of ${awaited.join(' or ')}` : 'a disk with a current copy';
   return `bring back ${disks}, or accept the loss with ${command}`;
@@ -81,7 +81,7 @@ export class WaitWarning {
       .filter(([, waiting]) => partitions.some((partition) => waiting.has(partition)))
       .map(([node]) => node);
     const nodes = [...new Set([...awaited.sort(), ...view.lost.lastSeenOf(partitions).keys()])];
-    const text = waitText(service, nodes, foundingText(peers, assignment.copies));
+    const text = waitText(service, nodes, bootstrapText(peers, assignment.copies));
     log.warn({ service, partitions, nodes }, `partitions wait for their data: ${text}`);
   }
 }

@@ -25,7 +25,7 @@ import {
 } from '../claims/peers.ts';
 import type { Peer } from '../claims/peers.ts';
 import { onOneMachine } from './shared-machines.ts';
-import { foundingText, waitText } from '../local/waiting.ts';
+import { bootstrapText, waitText } from '../local/waiting.ts';
 
 /**
  * Which partitions of a service have no holder, have too few copies, are moving or are stuck, and which servers may stop.
@@ -62,8 +62,10 @@ export function statusOfInstances(
   const copies = Math.max(...(live.length > 0 ? live : peers).map(({ claim }) => claim.copies));
   const concerned = concernedOf(peers, count);
   const { service } = first.instance;
-  const founding = foundingText(peers, copies);
-  const partitions = concerned.map((some, at) => reportOf(at, some, { service, copies, founding }));
+  const bootstrap = bootstrapText(peers, copies);
+  const partitions = concerned.map((some, at) =>
+    reportOf(at, some, { service, copies, bootstrap }),
+  );
   const countOf = (condition: PartitionCondition): number =>
     partitions.filter(({ conditions }) => conditions.includes(condition)).length;
   const copied = instances.filter((one) => partitionsMetaKey in one.meta && !peerOf(one));
@@ -118,7 +120,7 @@ function concernedOf(peers: readonly Peer[], count: number): readonly (readonly 
 function reportOf(
   partition: number,
   peers: readonly Peer[],
-  { service, copies, founding }: { service: string; copies: number; founding: string },
+  { service, copies, bootstrap }: { service: string; copies: number; bootstrap: string },
 ): PartitionReport {
   const live = peers.filter((peer) => !hasFailed(peer));
   const listing = (list: 'surplus' | 'wanted' | 'stored' | 'blocked'): readonly Peer[] =>
@@ -154,7 +156,7 @@ function reportOf(
   if (holding.length + stored.length === 0) reasons.unshift('no running server has a copy');
   if (holders.length > 0 && !isServed) reasons.unshift('too few holders for a quorum');
   if (!hasSource && live.length > 0 && failing.every(cannotJoin))
-    reasons.push(waitText(service, awaited, founding));
+    reasons.push(waitText(service, awaited, bootstrap));
   if (applies['under-replicated'] && reasons.length === 0) {
     const senders = nodesOf(holders.filter(({ claim }) => claim.unsynced.has(partition)));
     if (senders.length > 0) reasons.push(`copies wait for a sync from ${senders.join(' and ')}`);

@@ -64,7 +64,7 @@ describe('a row', () => {
   });
 });
 
-describe('founding', () => {
+describe('bootstrap', () => {
   it('needs as many nodes as copies', async () => {
     const { start, fleet, write, reads } = site();
     await start('ab');

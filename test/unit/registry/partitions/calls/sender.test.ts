@@ -42,6 +42,7 @@ function senderOf(scripts: Record<string, Script>, listed?: (ms: number) => stri
     Array.from(listed?.(time.now()) ?? Object.keys(scripts), (key) => ({
       key,
       node: key.toLowerCase(),
+      member: `disk@${key.toLowerCase()}`,
       process: key,
       holder: { id: key } as ServiceInstance,
     }));

@@ -14,7 +14,7 @@ import type { Peer } from '../claims/peers.ts';
 import { groupOf, witnessOf } from './proposals.ts';
 
 /** `id` is a hash of the rows, so two disks with one id cannot disagree about a first group. */
-export interface Founding {
+export interface Bootstrap {
   readonly id: string;
   readonly rows: ReadonlyMap<number, Row>;
   readonly signers: readonly Peer[];
@@ -24,10 +24,10 @@ export interface Founding {
 const erasPerStep = 1_000_000;
 
 /** The cluster that the listed disks would found, if they are enough. It begins when all `signers` have published its id. */
-export function foundingOf(
+export function bootstrapOf(
   view: PartitionView,
   { count, isUsed, upgrade }: { count: number; isUsed: boolean; upgrade: NoteUpgrade },
-): Founding | undefined {
+): Bootstrap | undefined {
   const { holders, assignment } = view;
   const listed = [...holders.peers.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
   if (listed.some(({ claim }) => !claim.disk) || upgrade.missingIn(view).length > 0)
