@@ -97,11 +97,11 @@ it('scaling down without a leave freezes no registry, and removes the instances 
 });
 
 it('a firewall that rejects between two groups makes no live process look ended, also while others end', async () => {
-  const size = fc.integer({ min: 2, max: 10 });
+  const sides = fc.integer({ min: 2, max: 10 });
   const scenarios = fc.record({
     seed: seeds,
-    left: size,
-    right: size,
+    left: sides,
+    right: sides,
     gateways: fc.integer({ min: 1, max: 6 }),
     ended: fc.nat(6),
     isScattered: fc.boolean(),
