@@ -15,7 +15,25 @@ import { playScenario } from './play.ts';
 const isQuick = ({ nodes, steps, past }: Scenario): boolean =>
   nodes <= 8 && (past?.departed ?? 0) <= 12 && steps.every(({ forMs }) => forMs <= 120_000);
 
-async function expectRecovery(drawn: fc.Arbitrary<Scenario>, numRuns: number): Promise<void> {
+/** Few generated scenarios have a past, or a cut that only a reconnect to a failed member can heal. */
+const longCutWithoutSeeds: Scenario = {
+  seed: 1,
+  nodes: 3,
+  profile: 'lan',
+  seeds: 'none',
+  hasSnapshot: false,
+  past: { departed: 3, endings: ['kill'], young: 1, hasNeighbours: false, isMoved: false },
+  steps: [
+    { kind: 'cut', first: 0, share: 0.5, forMs: 600_000, back: 'same', apartMs: 0, thenMs: 0 },
+  ],
+  firewall: 'none',
+};
+
+async function expectRecovery(
+  drawn: fc.Arbitrary<Scenario>,
+  numRuns: number,
+  examples: [Scenario][] = [],
+): Promise<void> {
   const seen = { pasts: 0, events: 0, firewalls: 0, slowestMs: 0 };
   const property = fc.property(drawn, async (scenario) => {
     const { events, hadFirewall, tookMs } = await playScenario(scenario);
@@ -24,7 +42,11 @@ async function expectRecovery(drawn: fc.Arbitrary<Scenario>, numRuns: number): P
     seen.firewalls += Number(hadFirewall);
     seen.slowestMs = Math.max(seen.slowestMs, tookMs);
   });
-  await fc.assert(property, { numRuns: cases(numRuns), plugins: [fc.unbiased()] });
+  await fc.assert(property, {
+    numRuns: examples.length + cases(numRuns),
+    plugins: [fc.unbiased()],
+    examples,
+  });
   expectOverall(() => expect(Math.min(...Object.values(seen))).toBeGreaterThan(0));
 }
 
@@ -44,7 +66,7 @@ it.each(['stop', 'kill'] as const)(
 it(
   'a cluster of up to 30 becomes whole again after outages of up to an hour',
   { tags: 'long' },
-  () => expectRecovery(scenarios, size({ ci: 60, night: 300 })),
+  () => expectRecovery(scenarios, size({ ci: 60, night: 300 }), [[longCutWithoutSeeds]]),
 );
 
 it('members agree on the owners of keys although a firewall hides a refutation from the accuser', async () => {
