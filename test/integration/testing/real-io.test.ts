@@ -3,10 +3,8 @@
 /** With `waitForIo`, programs with real files or gRPC survive drawn schedules, and each run can be repeated. */
 
 import { execFile } from 'node:child_process';
-import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { startCluster } from 'folkmoot/testing';
 import { expect, it } from 'vitest';
 import { seedOr } from '../../support/runner/seed.ts';
 import { temporaryFolder } from '../../support/machine/temporary-folder.ts';
@@ -38,12 +36,11 @@ it.each([
   },
 );
 
-it('real work that never ends fails the run after 30 real seconds', { tags: 'night' }, async () => {
+it('real work that never ends fails the run after 30 real seconds', async () => {
   using folder = temporaryFolder();
   const pipe = join(folder.path, 'pipe');
   await promisify(execFile)('mkfifo', [pipe]);
-  // Opening a named pipe waits for a writer.
-  const start = startCluster({ nodes: 1, waitForIo: true }, () => readFile(pipe));
-  await expect(start).rejects.toThrow("a server's real I/O has not ended within 30000 real ms");
-  await (await open(pipe, 'w')).close();
+  const args = [join(import.meta.dirname, 'real-io', 'endless.mjs'), pipe];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 60_000 });
+  expect(stdout).toContain("a server's real I/O has not ended within 30000 real ms");
 });
