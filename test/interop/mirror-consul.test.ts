@@ -29,6 +29,9 @@ import { embed } from '../support/nodes/embedded.ts';
 const script = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 const { status, version, reason } = consulPeer ?? {};
 
+/** `compare` ends as soon as both sides agree, so this is the deadline of a wait. */
+const untilSettled = '-settle=20s';
+
 describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not set up'})`, () => {
   let consul: ConsulServer;
   let agent: FolkmootAgent;
@@ -120,7 +123,7 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     await ask('folkmoot-register', here);
     watching.unsubscribe();
     expect(least).toBe(1);
-    expect(await begin(`compare ${sides} -settle=3s`).end()).toMatchObject({
+    expect(await begin(`compare ${sides} ${untilSettled}`).end()).toMatchObject({
       exitCode: 0,
       out: expect.stringContaining('agree: 2 instances'),
     });
@@ -191,13 +194,16 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     const lines = guideLines(direction.title, consul.port);
     const compare = lines.find((line) => line.startsWith('compare')) ?? '';
     const agree = async (): Promise<void> => {
-      expect(await begin(`${compare} -settle=3s`).end()).toMatchObject({ exitCode: 0, err: '' });
+      const { out, ...ended } = await begin(`${compare} ${untilSettled}`).end();
+      expect(ended, out).toEqual({ exitCode: 0, err: '' });
     };
     await using resources = new Resources();
     const node = resources.add(await embed('moving'));
     const onGossip = await createRegistry(node);
     await node.join([agent.address]);
-    const fixtures = direction.isToGossip ? [program, onGossip] : [onGossip, program];
+    // The load runs in this process, and can delay it for longer than the short TTL of `program`.
+    await using onConsul = await connectConsul({ url: consul.url, token, name: 'shop' });
+    const fixtures = direction.isToGossip ? [onConsul, onGossip] : [onGossip, onConsul];
     const [from, to] = fixtures as [Registry, Registry];
     const before = await startShop(from);
     const mirrors = lines.filter((line) => line.startsWith('mirror')).map((line) => begin(line));
