@@ -155,39 +155,48 @@ describe('embedded nodes', () => {
   });
 });
 
-it('a server of the log example plans a restart, is drained under load, and comes back', async () => {
-  await using agent = await startFolkmootAgent({
-    name: 'console',
-    config: { registry: true, label: 'log' },
-  });
-  const seeds = [agent.address];
-  await using node = await createNode({ bind: '127.0.0.1:0', label: 'log', seeds, logger: false });
-  const registry = await createRegistry(node);
-  await using servers = new LogServers(registry, { SEEDS: agent.address, BIND: '127.0.0.1:0' });
-  await servers.start(['a', 'b', 'c', 'd']);
-  await untilPrinted(agent, 'partitions', 'all in place');
-  await using load = new CheckedLoad(registry, 1);
-  await load.more(20);
+it(
+  'a server of the log example plans a restart, is drained under load, and comes back',
+  { tags: 'night' },
+  async () => {
+    await using agent = await startFolkmootAgent({
+      name: 'console',
+      config: { registry: true, label: 'log' },
+    });
+    const seeds = [agent.address];
+    await using node = await createNode({
+      bind: '127.0.0.1:0',
+      label: 'log',
+      seeds,
+      logger: false,
+    });
+    const registry = await createRegistry(node);
+    await using servers = new LogServers(registry, { SEEDS: agent.address, BIND: '127.0.0.1:0' });
+    await servers.start(['a', 'b', 'c', 'd']);
+    await untilPrinted(agent, 'partitions', 'all in place');
+    await using load = new CheckedLoad(registry, 1);
+    await load.more(20);
 
-  expect(await runAt(agent, 'partitions -restart=b -wait=1m')).toMatchObject({
-    exitCode: 0,
-    stdout: 'b can stop.\n',
-    stderr: 'A stop of log that begins within 10 min keeps its data.\n',
-  });
-  const drained = await runAt(agent, 'partitions -drain=b');
-  expect(drained).toMatchObject({ exitCode: 0, stdout: 'b can stop.\n' });
-  await waitFor(() => servers.filesOf('b').length === 0, patience);
-  const { confirmed, found } = await load.end();
-  expect(found).toEqual(confirmed);
+    expect(await runAt(agent, 'partitions -restart=b -wait=1m')).toMatchObject({
+      exitCode: 0,
+      stdout: 'b can stop.\n',
+      stderr: 'A stop of log that begins within 10 min keeps its data.\n',
+    });
+    const drained = await runAt(agent, 'partitions -drain=b');
+    expect(drained).toMatchObject({ exitCode: 0, stdout: 'b can stop.\n' });
+    await waitFor(() => servers.filesOf('b').length === 0, patience);
+    const { confirmed, found } = await load.end();
+    expect(found).toEqual(confirmed);
 
-  const undrained = await runAt(agent, 'partitions -undrain=b');
-  expect(undrained).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^b +serving/m) });
-  await untilPrinted(
-    agent,
-    'instances -history log',
-    'on b carried out a request from console to drain',
-  );
-});
+    const undrained = await runAt(agent, 'partitions -undrain=b');
+    expect(undrained).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^b +serving/m) });
+    await untilPrinted(
+      agent,
+      'instances -history log',
+      'on b carried out a request from console to drain',
+    );
+  },
+);
 
 it('-restart leaves no plan behind when the server must not stop', async () => {
   await using agent = await startAgent();

@@ -52,5 +52,5 @@ describe('partitions keep every record while calls fail, hang or are slow, and s
   });
 
   it('(50 scenarios)', () => assertScenarios(50));
-  it('(400 scenarios)', { tags: 'long' }, () => assertScenarios(400));
+  it('(400 scenarios)', { tags: 'night' }, () => assertScenarios(400));
 });

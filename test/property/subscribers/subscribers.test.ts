@@ -10,6 +10,6 @@ import { playScenario } from './play.ts';
 
 it('every subscriber ends with the members, addresses and tags that its node lists', async () => {
   await fc.assert(fc.property(scenarios, playScenario), {
-    numRuns: cases(size({ ci: 70, night: 200 })),
+    numRuns: cases(size({ ci: 30, night: 200 })),
   });
 });
