@@ -203,8 +203,8 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     await node.join([agent.address]);
     // The load runs in this process, and can delay it for longer than the short TTL of `program`.
     await using onConsul = await connectConsul({ url: consul.url, token, name: 'shop' });
-    const fixtures = direction.isToGossip ? [onConsul, onGossip] : [onGossip, onConsul];
-    const [from, to] = fixtures as [Registry, Registry];
+    const [from, to] = direction.isToGossip ? [onConsul, onGossip] : [onGossip, onConsul];
+    const fixtures = [from, to];
     const before = await startShop(from);
     const mirrors = lines.filter((line) => line.startsWith('mirror')).map((line) => begin(line));
     expect(mirrors).toHaveLength(2);
