@@ -131,13 +131,15 @@ export class QuorumCall<T> {
   }
 
   #isDue(holder: Holder, contact: Contact<T>, asked: readonly string[]): boolean {
-    const { open, reply } = contact;
+    const { open, reply, askedAt } = contact;
     if (this.#state !== 'asking') return false;
     if (open > 0) return this.#mayRepeat(holder, contact);
     if (reply === undefined) return true;
     // Only a move repeats what has succeeded, or the retries for one full disk would fill the others.
-    const isMoving = reply.quorum > majorityOf(asked) || reply.asked.join() !== asked.join();
-    return isMoving || this.#isOutdated(reply);
+    if (reply.asked.join() !== asked.join() || this.#isOutdated(reply)) return true;
+    // A move can hang for minutes, so the pauses grow with the age of the call.
+    const hasPaused = this.#context.clock.now() - askedAt >= (askedAt - this.#startedAt) / 4;
+    return reply.quorum > majorityOf(asked) && hasPaused;
   }
 
   /** The holder may only be overloaded. If all calls repeated their requests, it would never recover. */

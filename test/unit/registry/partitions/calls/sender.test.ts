@@ -142,6 +142,17 @@ describe('a write', () => {
     expect((await play('write', { a: ok, b: silent })).calls.match(/write b/g)).toHaveLength(3);
   });
 
+  it('is repeated at growing intervals while a move hangs, and notices its end', async () => {
+    const movingUntil =
+      (ms: number): Script =>
+      (time) => ({ quorum: time.now() < ms ? 3 : 2 });
+    const during = (ms: number) =>
+      play('write', { a: movingUntil(ms), b: movingUntil(ms), c: silent });
+    expect((await during(Infinity)).calls.match(/write a/g)).toHaveLength(17);
+    expect((await during(1_000)).result).toBe('ab at 1200');
+    expect((await during(10_000)).result).toBe('ab at 11700');
+  });
+
   it('adds at most one request to the queue of an overloaded holder', async () => {
     const { time, send, countOf } = senderOf({ a: ok, b: after(9_000) });
     const writes = Array.from({ length: 50 }, () => send('write'));
