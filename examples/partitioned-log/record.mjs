@@ -56,8 +56,10 @@ export function hasKey(line, key) {
 
 /** Splits bytes into lines, without the cost of a stream. */
 export function* linesIn(bytes) {
-  for (let start = 0, end; (end = bytes.indexOf(10, start) + 1) > 0; start = end) {
-    yield bytes.subarray(start, end);
+  let start = 0;
+  for (let end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, start)) {
+    yield bytes.subarray(start, end + 1);
+    start = end + 1;
   }
 }
 
